@@ -7,9 +7,11 @@ import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.job.IoJobExecutor;
+import io.barnabas.broker.objectstore.ObjectStores;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
@@ -17,6 +19,7 @@ import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
 
@@ -48,6 +51,11 @@ public interface BrokerEnvironment extends AutoCloseable {
     Uuid newId();
 
     Disk disk();
+
+    /** Opens the store for tiered topics; empty if none is configured. The caller closes it. */
+    default Optional<ObjectStore> objectStore(BrokerConfig config) {
+        return ObjectStores.open(config, disk());
+    }
 
     /** The advertised listeners, with the ports that were really bound. */
     List<Listener> advertisedListeners();

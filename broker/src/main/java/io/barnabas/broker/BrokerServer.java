@@ -82,6 +82,7 @@ public final class BrokerServer implements AutoCloseable {
     private GroupsPart groups;
     private TransactionsPart transactions;
     private MirrorPart mirror;
+    private TierPart tier;
     private FullDisks fullDisks;
     private DiskReporter diskReporter;
     private MissingReplicas missing;
@@ -166,6 +167,7 @@ public final class BrokerServer implements AutoCloseable {
         groups = new GroupsPart(context, replicas, share.states());
         transactions = new TransactionsPart(context, replicas, groups.coordinator());
         mirror = new MirrorPart(context, replicas, parts);
+        tier = parts.add(new TierPart(context, replicas, logs));
         fullDisks = new FullDisks(
                 config.nodeId(),
                 lifecycle::epoch,
@@ -215,7 +217,8 @@ public final class BrokerServer implements AutoCloseable {
                 position::apply,
                 new Cordons(config.nodeId(), nodeConfig, logs, lifecycle::sendHeartbeat)::apply,
                 replicas.plannedMoves()::apply,
-                new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig)::apply,
+                new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig, tier::manager)::apply,
+                tier::apply,
                 replicas.throttles(),
                 groups.coordinator()::apply,
                 share::apply,
@@ -251,6 +254,7 @@ public final class BrokerServer implements AutoCloseable {
         fullDisks.watch();
         diskReporter.start();
         replicas.serve();
+        tier.serve();
         environment.serve(handlers, logs.maxOpenFiles() - logs.openFiles());
         serving = true;
         transactions.serve();

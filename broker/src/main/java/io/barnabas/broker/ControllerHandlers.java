@@ -30,6 +30,7 @@ import io.barnabas.broker.handler.config.ConfigHandlers;
 import io.barnabas.broker.handler.controller.AbandonHistoryHandler;
 import io.barnabas.broker.handler.controller.AllocateProducerIdsHandler;
 import io.barnabas.broker.handler.controller.AlterPartitionHandler;
+import io.barnabas.broker.handler.controller.AlterTierHandler;
 import io.barnabas.broker.handler.controller.AssignReplicasToDirsHandler;
 import io.barnabas.broker.handler.controller.BalanceReportHandler;
 import io.barnabas.broker.handler.controller.BrokerHeartbeatHandler;
@@ -121,6 +122,7 @@ final class ControllerHandlers {
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
         handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock, authorizer));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
+        handlers.add(new AlterTierHandler(call(controller::alterTier)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
         handlers.add(new AlterMoveJobHandler((context, request) -> controller.alterMoveJob(

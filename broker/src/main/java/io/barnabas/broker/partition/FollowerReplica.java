@@ -90,7 +90,7 @@ public final class FollowerReplica {
             partition.waiters().advanced(0, Waiters.ANY_NUMBER, Waiters.ANY_NUMBER);
         }
         var view = log.view();
-        if (leaderLogStartOffset > view.logStartOffset() && leaderLogStartOffset <= view.highWatermark()) {
+        if (leaderLogStartOffset > view.localStartOffset() && leaderLogStartOffset <= view.highWatermark()) {
             try {
                 log.advanceLogStart(leaderLogStartOffset);
                 partition.waiters().changed();

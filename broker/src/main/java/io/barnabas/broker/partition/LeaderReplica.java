@@ -368,6 +368,12 @@ final class LeaderReplica {
         if (target < 0 || target > highWatermark) {
             return ErrorCode.OFFSET_OUT_OF_RANGE;
         }
+        var tiered = partition.tierWithPointer();
+        if (tiered != null) {
+            LOG.info("A client deletes the records of {} before offset {}", partition, target);
+            tiered.remote().raiseLogStart(tiered, target);
+            return ErrorCode.NONE;
+        }
         try {
             if (partition.log().advanceLogStart(target)) {
                 partition.waiters().logStartMoved();
@@ -396,7 +402,7 @@ final class LeaderReplica {
         completeDeletions();
     }
 
-    private void completeDeletions() {
+    void completeDeletions() {
         if (deletions.exist()) {
             deletions.complete(partition.leadership().local(), lowWatermark());
         }

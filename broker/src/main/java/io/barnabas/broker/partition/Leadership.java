@@ -68,6 +68,11 @@ public record Leadership(
                 change.equals(PendingChange.NONE) ? PendingChange.NONE : change);
     }
 
+    /** This leadership as it is while the elected broker cannot lead yet. */
+    Leadership withoutLeader() {
+        return new Leadership(-1, epoch, false, replicas, isr, partitionEpoch, mode, firstEpoch, pending);
+    }
+
     /** The leadership of a partition whose leader has the only replica. */
     public static Leadership ofSingleReplica(int leaderId, int epoch, boolean local) {
         return new Leadership(leaderId, epoch, local, List.of(leaderId), List.of(leaderId), epoch);

@@ -34,6 +34,7 @@ public final class Maintenance implements AutoCloseable {
                 CHECK_MS,
                 logs::checkSpace,
                 partitions::createMissing,
+                this::applyLocalRetention,
                 logs::deleteDue,
                 logs::checkpointDeletions);
         every(periods.checkpointMs(), periods.checkpointMs(), logs::checkpoint);
@@ -84,16 +85,46 @@ public final class Maintenance implements AutoCloseable {
     }
 
     private void applyRetention() {
-        for (Partition partition : partitions.all()) {
-            try {
-                var log = partition.log();
-                long upTo = partition.deletableOf(log.deletableUpTo(logs.clock().nowMs()));
-                if (upTo > log.view().segments().get(0).baseOffset()) {
-                    partition.worker().execute(() -> delete(partition, log, upTo));
-                }
-            } catch (StorageException e) {
-                LOG.debug("Retention of {} was not checked: {}", partition, e.getMessage());
+        partitions.all().forEach(this::applyRetention);
+    }
+
+    /** Segments go as soon as they are uploaded, so that a small disk keeps up with fast producers. */
+    private void applyLocalRetention() {
+        for (var replica : partitions.tiered()) {
+            if (replica.takeRetentionDue()) {
+                applyRetention(replica.partition());
+                rollIfShort(replica);
             }
+        }
+    }
+
+    private void rollIfShort(TieredReplica replica) {
+        if (replica.shouldRoll()) {
+            var unused = replica.changeLog(() -> {
+                if (replica.shouldRoll() && !replica.log().isGone()) {
+                    replica.log()
+                            .skipTo(
+                                    replica.log().view().logEndOffset(),
+                                    logs.clock().nowMs());
+                }
+                return null;
+            });
+        }
+    }
+
+    private void applyRetention(Partition partition) {
+        try {
+            var log = partition.log();
+            long upTo = partition.deletableUpTo(logs.clock().nowMs());
+            var view = log.view();
+            var worker = partition.worker();
+            Runnable deletion = () -> delete(partition, log, upTo);
+            if (upTo > view.segment(0).baseOffset() && upTo >= view.segmentEndOffset(0)) {
+                // A tiered log forces files first.
+                worker.execute(partition.tier() == null ? deletion : () -> worker.runLast(deletion));
+            }
+        } catch (StorageException e) {
+            LOG.debug("Retention of {} was not checked: {}", partition, e.getMessage());
         }
     }
 

@@ -188,12 +188,18 @@ public final class MirrorReplica {
 
     private String restart(long offset) throws StorageException {
         var view = partition.log().view();
-        if (offset < 0 || (offset < view.logEndOffset() && view.sizeBytes() > 0)) {
+        var tiered = partition.tierWithPointer();
+        // A pointer never goes back.
+        long leastOffset = tiered == null ? 0 : tiered.pointer().endOffset();
+        if (offset < leastOffset || (offset < view.logEndOffset() && view.sizeBytes() > 0)) {
             return "the log ends at offset " + view.logEndOffset() + " and cannot begin again at " + offset;
         }
-        if (view.sizeBytes() > 0 || view.logStartOffset() != offset || view.logEndOffset() != offset) {
+        if (view.sizeBytes() > 0 || view.localStartOffset() != offset || view.logEndOffset() != offset) {
             partition.log().truncateFullyAndStartAt(offset, partition.clock().nowMs());
             partition.leading().restartedAt(offset);
+        }
+        if (tiered != null) {
+            tiered.remote().raiseLogStart(tiered, offset);
         }
         return null;
     }
@@ -215,6 +221,13 @@ public final class MirrorReplica {
     void advanceLogStart() {
         var log = partition.log();
         long target = Math.min(sourceLogStart, log.view().highWatermark());
+        var tiered = partition.tierWithPointer();
+        if (tiered != null) {
+            if (leads(sourceLogStartEpoch) && target > log.view().logStartOffset()) {
+                tiered.remote().raiseLogStart(tiered, target);
+            }
+            return;
+        }
         try {
             if (leads(sourceLogStartEpoch) && log.advanceLogStart(target)) {
                 partition.waiters().logStartMoved();

@@ -17,6 +17,7 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.TieredRange;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.runtime.Clock;
 
@@ -48,6 +49,9 @@ public final class Partition {
 
     /** Null until it is needed, because few partitions are copies. */
     private volatile MirrorReplica mirroring;
+
+    /** Null unless the topic is tiered. */
+    private volatile TieredReplica tier;
 
     private volatile Leadership leadership = Leadership.NONE;
     private volatile EpochLimit removalLimit = EpochLimit.NONE;
@@ -153,6 +157,49 @@ public final class Partition {
     public MirrorReplica mirroring() {
         var known = mirroring;
         return known != null ? known : createMirroring();
+    }
+
+    /** Null unless the topic is tiered. Any thread. */
+    public TieredReplica tier() {
+        return tier;
+    }
+
+    /** Whether this broker is elected, but must first bring its log in line with the object store. Any thread. */
+    public boolean awaitsStore() {
+        var known = tier;
+        return known != null && known.awaitsStore();
+    }
+
+    /** Null unless the pointer decides where the log begins. Any thread. */
+    TieredReplica tierWithPointer() {
+        var known = tier;
+        return known != null && known.pointer().exists() ? known : null;
+    }
+
+    /** Worker only. The state is null unless the topic is tiered. */
+    void applyTier(TierState state) {
+        var before = tier;
+        if (state != null) {
+            tier = before != null ? before : new TieredReplica(this, state);
+            tier.apply(state);
+            return;
+        }
+        TieredReplica.follow(this, TieredRange.NONE);
+        if (before != null) {
+            tier = null;
+            before.remote().follow(before);
+            logStartMoved();
+        }
+    }
+
+    /** Worker only. */
+    void logStartMoved() {
+        waiters.logStartMoved();
+        leading.completeDeletions();
+        if (!leadership.local()) {
+            // The leader must learn this, or it would go on sending consumers here for the deleted records.
+            replication.follow(this);
+        }
     }
 
     private synchronized MirrorReplica createMirroring() {
@@ -320,7 +367,8 @@ public final class Partition {
     }
 
     /**
-     * Worker only. Moves the log start offset up (DeleteRecords). Retention deletes the segments later.
+     * Worker only. Moves the log start offset up (DeleteRecords); if the topic is tiered, only once the controller has
+     * committed that. Retention deletes the segments later.
      *
      * @param offset −1 for the high watermark
      * @return NONE, or the error if nothing changed
@@ -343,17 +391,23 @@ public final class Partition {
         worker.assertOwner();
         int deleted = log.deleteSegmentsUpTo(deletableOf(offset), clock.nowMs());
         if (deleted > 0) {
-            waiters.logStartMoved();
-            if (!leadership.local()) {
-                // The leader must learn this, or it would go on sending consumers here for the deleted records.
-                replication.follow(this);
-            }
+            logStartMoved();
         }
         return deleted;
     }
 
+    /** The offset up to which retention deletes local segments now. Any thread; may wait for the disk. */
+    long deletableUpTo(long nowMs) throws StorageException {
+        var tiered = tierWithPointer();
+        return tiered != null ? tiered.deletableUpTo(nowMs) : deletableOf(log.deletableUpTo(nowMs));
+    }
+
     /** Limits the offset up to which retention would delete. Only a writable partition loses records by it. Any thread. */
     long deletableOf(long offset) {
+        var tiered = tierWithPointer();
+        if (tiered != null) {
+            return tiered.deletableOf(offset);
+        }
         return leadership.mode() == WriteMode.WRITABLE
                 ? offset
                 : Math.min(offset, log.view().logStartOffset());

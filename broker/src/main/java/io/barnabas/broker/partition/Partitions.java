@@ -42,6 +42,8 @@ public final class Partitions {
      */
     private final ConcurrentMap<TopicPartition, Order> notCreated = new ConcurrentHashMap<>();
 
+    private final ConcurrentMap<TopicPartition, TieredReplica> tiered = new ConcurrentHashMap<>();
+
     /** How many online replicas each topic has here. The last one takes the topic's counters with it. */
     private final ConcurrentMap<String, Integer> replicasOf = new ConcurrentHashMap<>();
 
@@ -130,17 +132,24 @@ public final class Partitions {
 
     /** Gives a replica this leadership and configuration. The replica is created if it does not exist. */
     public void createOrUpdate(TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas) {
-        var order = new Order(id, leadership, config, minInsyncReplicas);
+        createOrUpdate(id, leadership, config, minInsyncReplicas, null);
+    }
+
+    /** Like the other {@code createOrUpdate}. The state of the tier is null unless the topic is tiered. */
+    public void createOrUpdate(
+            TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas, TierState tier) {
+        var order = new Order(id, leadership, config, minInsyncReplicas, tier);
         workers.change(order.name(), () -> carryOut(order));
     }
 
-    private record Order(TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas) {
+    private record Order(
+            TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas, TierState tier) {
         TopicPartition name() {
             return id.topicPartition();
         }
 
-        Order with(LogConfig newConfig, int newMinInsyncReplicas) {
-            return new Order(id, leadership, newConfig, newMinInsyncReplicas);
+        Order with(LogConfig newConfig, int newMinInsyncReplicas, TierState newTier) {
+            return new Order(id, leadership, newConfig, newMinInsyncReplicas, newTier);
         }
     }
 
@@ -153,6 +162,7 @@ public final class Partitions {
         if (partition == null) {
             partition = bringOnline(order);
         } else {
+            applyTier(partition, order.tier());
             partition.reconfigure(order.config(), order.minInsyncReplicas());
         }
         if (partition != null) {
@@ -166,8 +176,6 @@ public final class Partitions {
         try {
             putAsideNamesake(id, name);
             var log = logs.create(id, order.config());
-            // Logs that existed at startup were opened before the configuration of their topic was known.
-            log.reconfigure(order.config());
             replicasOf.merge(id.topic(), 1, Integer::sum);
             var partition = new Partition(
                     id,
@@ -178,6 +186,11 @@ public final class Partitions {
                     replication,
                     order.minInsyncReplicas());
             partition.worker().writesTo(log.directory());
+            applyTier(partition, order.tier());
+            // Logs that existed at startup were opened before the configuration of their topic was known. It comes
+            // after
+            // the tier, which limits compaction.
+            log.reconfigure(order.config());
             online.put(partition.name(), partition);
             if (stopping) {
                 partition.leading().handOver();
@@ -248,7 +261,35 @@ public final class Partitions {
         }
     }
 
-    private void lead(Partition partition, Leadership leadership) {
+    private void applyTier(Partition partition, TierState state) {
+        partition.applyTier(state);
+        if (state != null) {
+            tiered.put(partition.name(), partition.tier());
+        } else {
+            tiered.remove(partition.name());
+        }
+    }
+
+    /** The replicas of tiered topics. */
+    public Collection<TieredReplica> tiered() {
+        return tiered.values();
+    }
+
+    /** Lets a replica lead that has waited for the object store, if its log now agrees with that. Any thread. */
+    public CompletableFuture<Void> leadIfReady(TieredReplica replica) {
+        var partition = replica.partition();
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (partition.tier() == replica && replica.awaitsStore()) {
+                        lead(partition, replica.ordered());
+                    }
+                },
+                partition.worker());
+    }
+
+    private void lead(Partition partition, Leadership ordered) {
+        var tier = partition.tier();
+        var leadership = tier == null ? ordered : tier.admit(ordered);
         boolean led = partition.leadership().local();
         boolean newLeaderEpoch = partition.applyLeadership(leadership);
         if (led && newLeaderEpoch) {
@@ -260,6 +301,9 @@ public final class Partitions {
         }
         // Do this after the listeners, because a coordinator must not mistake records of another leader for its own.
         replication.follow(partition);
+        if (tier != null) {
+            tier.remote().follow(tier);
+        }
     }
 
     /**
@@ -293,11 +337,23 @@ public final class Partitions {
 
     /** Changes the configuration of a replica. */
     public void reconfigure(TopicPartition name, LogConfig config, int minInsyncReplicas) {
+        reconfigure(name, config, minInsyncReplicas, null);
+    }
+
+    /** Like the other {@code reconfigure}. The state of the tier is null unless the topic is tiered. */
+    public void reconfigure(TopicPartition name, LogConfig config, int minInsyncReplicas, TierState tier) {
         workers.change(name, () -> {
-            notCreated.computeIfPresent(name, (key, order) -> order.with(config, minInsyncReplicas));
+            notCreated.computeIfPresent(name, (key, order) -> order.with(config, minInsyncReplicas, tier));
             var partition = online.get(name);
             if (partition != null) {
+                var awaited = partition.awaitsStore() ? partition.tier().ordered() : null;
+                applyTier(partition, tier);
                 partition.reconfigure(config, minInsyncReplicas);
+                if (awaited != null) {
+                    lead(partition, awaited);
+                } else if (tier != null) {
+                    tier.remote().follow(partition.tier());
+                }
             }
         });
     }
@@ -339,6 +395,7 @@ public final class Partitions {
             var partition = online.remove(name);
             boolean wasOffline = offline.remove(name);
             notCreated.remove(name);
+            tiered.remove(name);
             if (partition != null) {
                 lead(partition, Leadership.NONE);
                 replicasOf.computeIfPresent(name.topic(), this::withoutOne);

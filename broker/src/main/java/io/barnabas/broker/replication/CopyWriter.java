@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.partition.StoreAgreement;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.RecordBatch;
@@ -23,22 +24,26 @@ final class CopyWriter {
     private final Clock clock;
     private final BiConsumer<FollowedPartition, String> pause;
     private final Consumer<FollowedPartition> resetFetchOffset;
+    private final Consumer<FollowedPartition> startAtTieredEnd;
 
     /**
      * @param pause gets a partition that cannot be copied now, and the reason
      * @param resetFetchOffset gets a partition whose fetch offset the leader does not have
+     * @param startAtTieredEnd gets a partition that continues after the records in the object store
      */
     CopyWriter(
             int leaderId,
             ReplicationThrottle throttle,
             Clock clock,
             BiConsumer<FollowedPartition, String> pause,
-            Consumer<FollowedPartition> resetFetchOffset) {
+            Consumer<FollowedPartition> resetFetchOffset,
+            Consumer<FollowedPartition> startAtTieredEnd) {
         this.leaderId = leaderId;
         this.throttle = throttle;
         this.clock = clock;
         this.pause = pause;
         this.resetFetchOffset = resetFetchOffset;
+        this.startAtTieredEnd = startAtTieredEnd;
     }
 
     /** Handles the part of a response that belongs to one partition. Called on its worker. */
@@ -49,6 +54,10 @@ final class CopyWriter {
                 finished.run();
             } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 resetFetchOffset.accept(copy);
+                finished.run();
+            } else if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE
+                    || (error == ErrorCode.NONE && prefersTieredEnd(copy))) {
+                startAtTieredEnd.accept(copy);
                 finished.run();
             } else if (error != ErrorCode.NONE) {
                 pause.accept(copy, error.toString());
@@ -68,6 +77,13 @@ final class CopyWriter {
                 append(copy, data, finished);
             }
         });
+    }
+
+    private static boolean prefersTieredEnd(FollowedPartition copy) {
+        var tier = copy.partition.tier();
+        return tier != null
+                && ((!copy.storeFailed && tier.skipsUploaded())
+                        || new StoreAgreement(tier.log(), tier.pointer()).lacksUploadedState());
     }
 
     private void orPause(FollowedPartition copy, Runnable finished, Runnable action) {

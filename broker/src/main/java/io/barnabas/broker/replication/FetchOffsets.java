@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
@@ -66,7 +67,7 @@ final class FetchOffsets {
     boolean mayLackBeginning(Partition partition) {
         var view = partition.log().view();
         return view.sizeBytes() == 0
-                && view.logStartOffset() > 0
+                && view.localStartOffset() > 0
                 && partition.log().latestEpoch().isEmpty()
                 && !partition.leadership().isr().contains(settings.brokerId());
     }
@@ -93,13 +94,31 @@ final class FetchOffsets {
                 });
     }
 
+    /** Empties the log, and continues after the records that the object store has. */
+    void startAtTieredEnd(FollowedPartition copy) {
+        var tier = copy.partition.tier();
+        if (tier == null) {
+            pause.accept(copy, "the records are in the object store, but this broker's metadata does not say so yet");
+            return;
+        }
+        leaveOut.accept(copy);
+        tier.remote().restartFollower(tier, copy::isCurrent).whenComplete((nothing, failure) -> {
+            copy.storeFailed = failure != null;
+            cut(
+                    copy,
+                    failure == null
+                            ? null
+                            : String.valueOf(CompletableFutures.unwrap(failure).getMessage()));
+        });
+    }
+
     private void moveTo(FollowedPartition copy, long leaderStart, long leaderEnd) {
         var view = copy.partition.log().view();
         long end = view.logEndOffset();
         if (!copy.isCurrent()) {
             return;
         }
-        if (leaderEnd < end && leaderEnd > view.logStartOffset()) {
+        if (leaderEnd < end && leaderEnd > view.localStartOffset()) {
             LOG.warn(
                     "Deleting the records of {} from offset {} to {} on this broker, because the leader, broker {}, does"
                             + " not have them",

@@ -19,6 +19,8 @@ final class FollowedPartition {
     boolean paused;
     /** Whether it is left out of requests, because its part of an earlier response is not written yet. */
     boolean stalled;
+    /** Whether a start at the tiered end has failed. It is then tried again only if there is no other way. */
+    volatile boolean storeFailed;
     /** The number of errors since the last successful fetch. */
     int errors;
     /** The leader's high watermark in its last response. */

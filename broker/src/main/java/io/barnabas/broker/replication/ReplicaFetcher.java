@@ -96,7 +96,8 @@ final class ReplicaFetcher {
         this.held = held;
         this.patience = new WriteStallTimeout(clock);
         this.offsets = new FetchOffsets(leaderId, peers, settings, timer, this::leaveOut, this::pause, this::resume);
-        this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, offsets::resetFetchOffset);
+        this.writer = new CopyWriter(
+                leaderId, throttle, clock, this::pause, offsets::resetFetchOffset, offsets::startAtTieredEnd);
         this.partitions = new CopiedPartitions(settings, throttle, this::awaitReady);
     }
 

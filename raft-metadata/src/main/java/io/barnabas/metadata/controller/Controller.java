@@ -34,6 +34,8 @@ import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
 import io.barnabas.protocol.message.AlterPartitionRequest;
 import io.barnabas.protocol.message.AlterPartitionResponse;
+import io.barnabas.protocol.message.AlterTierRequest;
+import io.barnabas.protocol.message.AlterTierResponse;
 import io.barnabas.protocol.message.AssignReplicasToDirsRequest;
 import io.barnabas.protocol.message.AssignReplicasToDirsResponse;
 import io.barnabas.protocol.message.BrokerHeartbeatRequest;
@@ -331,6 +333,10 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<FullLogDirsResponse> fullLogDirs(FullLogDirsRequest request) {
         return call(now -> fullDisks.report(now, request));
+    }
+
+    public CompletionStage<AlterTierResponse> alterTier(AlterTierRequest request) {
+        return call(now -> TierDecider.alter(now, request));
     }
 
     public CompletionStage<AbandonHistoryResponse> abandonHistory(AbandonHistoryRequest request) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AbandonHistoryResponse;
 import io.barnabas.protocol.metadata.ProducerIdsRecord;
@@ -32,6 +33,12 @@ final class HistoryDecider {
         for (var topic : image.topics().all()) {
             for (var partition : topic.partitions()) {
                 if (partition.leaderEpoch() < request.minLeaderEpoch()) {
+                    var pointer = image.tiers().pointer(topic.id(), partition.partition());
+                    if (pointer.exists()) {
+                        // The lost metadata may have named newer uploads, whose local segments are gone.
+                        records.add(
+                                pointer.markedOutdated().toRecord(new PartitionId(topic.id(), partition.partition())));
+                    }
                     records.add(partition
                             .toRecord(topic.id())
                             .leaderEpoch(request.minLeaderEpoch())

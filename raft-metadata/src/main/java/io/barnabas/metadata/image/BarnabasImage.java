@@ -16,8 +16,10 @@ import org.pcollections.TreePMap;
  * @param eras the id of each era of the {@link MetadataHistory}, by the last index before it
  * @param tokenFingerprint null if no token was issued yet
  */
-public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror, MovesImage moves) {
-    static final BarnabasImage EMPTY = new BarnabasImage(TreePMap.empty(), null, StoredMirror.EMPTY, MovesImage.EMPTY);
+public record BarnabasImage(
+        TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror, MovesImage moves, TiersImage tiers) {
+    static final BarnabasImage EMPTY =
+            new BarnabasImage(TreePMap.empty(), null, StoredMirror.EMPTY, MovesImage.EMPTY, TiersImage.EMPTY);
 
     /** The ids of our own records begin here, far above Kafka's. */
     private static final int FIRST_ID = 1_000;
@@ -33,17 +35,23 @@ public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, 
             return with(LegacyConfigRecords.read(mirror, config));
         } else if (record instanceof HistoryEraRecord era) {
             var next = era.removed() ? eras.minus(era.afterIndex()) : eras.plus(era.afterIndex(), era.era());
-            return new BarnabasImage(next, tokenFingerprint, mirror, moves);
+            return new BarnabasImage(next, tokenFingerprint, mirror, moves, tiers);
         } else if (record instanceof TokenFingerprintRecord token) {
-            return new BarnabasImage(eras, token.fingerprint(), mirror, moves);
+            return new BarnabasImage(eras, token.fingerprint(), mirror, moves, tiers);
         } else if (MovesImage.key(record) != null) {
-            return new BarnabasImage(eras, tokenFingerprint, mirror, moves.with(record));
+            return new BarnabasImage(eras, tokenFingerprint, mirror, moves.with(record), tiers);
+        } else if (TiersImage.holds(record)) {
+            return withTiers(tiers.with(record));
         }
-        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record), moves);
+        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record), moves, tiers);
+    }
+
+    BarnabasImage withTiers(TiersImage next) {
+        return new BarnabasImage(eras, tokenFingerprint, mirror, moves, next);
     }
 
     long heapBytes() {
-        return (long) eras.size() * HeapWeight.ENTRY_BYTES + mirror.heapBytes();
+        return (long) eras.size() * HeapWeight.ENTRY_BYTES + mirror.heapBytes() + tiers.heapBytes();
     }
 
     Stream<ApiMessage> records() {
@@ -54,7 +62,8 @@ public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, 
                         Stream.ofNullable(tokenFingerprint)
                                 .map(known -> new TokenFingerprintRecord().fingerprint(known)),
                         mirror.records(),
-                        moves.records())
+                        moves.records(),
+                        tiers.records())
                 .flatMap(part -> part);
     }
 }

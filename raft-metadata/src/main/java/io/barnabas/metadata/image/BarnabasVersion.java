@@ -12,7 +12,9 @@ public enum BarnabasVersion {
     /** The controller asks a leader to hand over before it elects another. */
     LEADER_HANDOVERS(1),
     /** No broker counts a new replica for min.insync.replicas before it is in sync. */
-    MOVES_BELOW_MIN_ISR(1);
+    MOVES_BELOW_MIN_ISR(1),
+    /** Topics may be tiered to an object store. */
+    TIERED_STORAGE(1);
 
     public static final String FEATURE = "barnabas.version";
     /** The highest level that this release supports, with which new clusters begin. */

@@ -5,12 +5,14 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.AccessControlEntryRecord;
 import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
@@ -23,6 +25,7 @@ import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
 import io.barnabas.protocol.metadata.RemoveAccessControlEntryRecord;
 import io.barnabas.protocol.metadata.RemoveTopicRecord;
+import io.barnabas.protocol.metadata.TierPointerRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.metadata.UnfenceBrokerRecord;
 import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
@@ -45,6 +48,7 @@ public final class MetadataChange {
     private final Map<Uuid, BitSet> topics = new HashMap<>();
 
     private final Set<Integer> brokerIds = new HashSet<>();
+    private final Set<PartitionId> pointers = new LinkedHashSet<>();
     private final Set<Uuid> aclIds = new HashSet<>();
     private final Map<ResourceType, Set<String>> configs = new EnumMap<>(ResourceType.class);
 
@@ -70,6 +74,9 @@ public final class MetadataChange {
     public static MetadataChange between(MetadataImage before, MetadataImage after) {
         var change = new MetadataChange(before, after, false);
         change.noteAllTopics();
+        // A pointer may also be gone although its topic is tiered, if tiering was turned off and on again.
+        List.of(before, after)
+                .forEach(image -> image.tiers().all().forEach(each -> change.pointers.add(each.getKey())));
         for (var image : List.of(before, after)) {
             image.cluster().brokers().forEach(broker -> change.brokerIds.add(broker.id()));
             change.aclIds.addAll(image.acls().byId().keySet());
@@ -87,6 +94,9 @@ public final class MetadataChange {
     private MetadataChange withoutEqual() {
         topics.keySet()
                 .removeIf(id -> before.topics().byId(id) == after.topics().byId(id));
+        pointers.removeIf(id -> before.tiers()
+                .pointer(id.topicId(), id.partition())
+                .equals(after.tiers().pointer(id.topicId(), id.partition())));
         brokerIds.removeIf(id -> before.cluster().broker(id) == after.cluster().broker(id));
         aclIds.removeIf(id ->
                 Objects.equals(before.acls().byId().get(id), after.acls().byId().get(id)));
@@ -114,6 +124,11 @@ public final class MetadataChange {
             noteCleared(clear.topicName());
         } else if (record instanceof ConfigRecord config) {
             noteConfig(ResourceType.of(config.resourceType()), config.resourceName());
+            if (config.name().equals(TiersImage.ENABLE_KEY)) {
+                notePointers(before.topics().byName(config.resourceName()));
+            }
+        } else if (record instanceof TierPointerRecord pointer) {
+            pointers.add(new PartitionId(pointer.topicId(), pointer.partitionId()));
         } else if (record instanceof AccessControlEntryRecord acl) {
             aclIds.add(acl.id());
         } else if (record instanceof RemoveAccessControlEntryRecord removal) {
@@ -155,6 +170,12 @@ public final class MetadataChange {
             if (topic != null) {
                 topics.put(topic.id(), ANY);
             }
+        }
+    }
+
+    private void notePointers(TopicImage topic) {
+        if (topic != null) {
+            before.tiers().of(topic.id()).keySet().forEach(number -> pointers.add(new PartitionId(topic.id(), number)));
         }
     }
 
@@ -211,6 +232,11 @@ public final class MetadataChange {
                 .map(before.topics()::byId)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** The partitions whose pointers to the object store have changed. Their topics may be gone. Unmodifiable. */
+    public Set<PartitionId> tierPointers() {
+        return Collections.unmodifiableSet(pointers);
     }
 
     /** The ids of brokers that were registered, changed or removed. Unmodifiable. */

@@ -145,6 +145,10 @@ public final class MetadataImage {
         return own.moves();
     }
 
+    public TiersImage tiers() {
+        return own.tiers();
+    }
+
     public MirrorImage mirror() {
         return new MirrorImage(this);
     }
@@ -186,7 +190,15 @@ public final class MetadataImage {
                     index, topics, cluster, configs, features, producerIds, controllers, security, own.with(record));
         } else if (record instanceof ConfigRecord config) {
             return new MetadataImage(
-                    index, topics, cluster, configs.with(config), features, producerIds, controllers, security, own);
+                    index,
+                    topics,
+                    cluster,
+                    configs.with(config),
+                    features,
+                    producerIds,
+                    controllers,
+                    security,
+                    ownAfter(config));
         } else if (record instanceof ProducerIdsRecord ids) {
             return with(ids);
         } else if (record instanceof FeatureLevelRecord level) {
@@ -249,7 +261,27 @@ public final class MetadataImage {
         var nextTopics = topics.remove(removal.topicId());
         var nextConfigs = configs.without(ResourceType.TOPIC, topic.name());
         return new MetadataImage(
-                index, nextTopics, cluster, nextConfigs, features, producerIds, controllers, security, own);
+                index,
+                nextTopics,
+                cluster,
+                nextConfigs,
+                features,
+                producerIds,
+                controllers,
+                security,
+                ownWithoutTier(topic));
+    }
+
+    /** Whichever decider turns tiering off, the uploads are given up in the same step. */
+    private BarnabasImage ownAfter(ConfigRecord config) {
+        boolean endsTiering = config.name().equals(TiersImage.ENABLE_KEY)
+                && ResourceType.of(config.resourceType()) == ResourceType.TOPIC
+                && !TiersImage.isOn(config.value());
+        return endsTiering ? ownWithoutTier(topics.byName(config.resourceName())) : own;
+    }
+
+    private BarnabasImage ownWithoutTier(TopicImage topic) {
+        return topic == null || tiers().of(topic.id()).isEmpty() ? own : own.withTiers(tiers().retire(topic.id()));
     }
 
     private MetadataImage with(ProducerIdsRecord ids) {

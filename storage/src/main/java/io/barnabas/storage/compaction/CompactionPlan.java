@@ -40,9 +40,10 @@ record CompactionPlan(
         var view = log.view();
         var config = log.config();
         var segments = view.segments();
-        long dirty = cleaned < view.logStartOffset() || cleaned > view.logEndOffset() ? view.logStartOffset() : cleaned;
+        long dirty =
+                cleaned < view.localStartOffset() || cleaned > view.logEndOffset() ? view.localStartOffset() : cleaned;
         long activeBase = segments.get(segments.size() - 1).baseOffset();
-        long limit = Math.min(view.lastStableOffset(), activeBase);
+        long limit = Math.min(Math.min(view.lastStableOffset(), activeBase), log.compactableEnd());
         if (config.minCompactionLagMs() > 0) {
             limit = Math.min(limit, firstTooYoung(segments, dirty, activeBase, nowMs - config.minCompactionLagMs()));
         }

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * One of a node's {@code log.dirs}: online until the first failed disk operation, then offline for good. Thread-safe.
  */
 public final class LogDirectory {
+    /** The folder for downloaded records. Apache Kafka would not start with a folder of another name. */
+    public static final String REMOTE_CACHE = "remote-log-index-cache";
+
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
     private final Path path;

@@ -31,6 +31,9 @@ public final class Reserve {
     /** A file system counts as full below this size, because a full one may still report a few free blocks. */
     private static final long NOTHING_BYTES = 64 << 10;
 
+    /** Leaves room for what arrives while the last uploads are committed. */
+    private static final int SHORT_RESERVES = 15;
+
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** How much free space there is: {@code LOW} refuses records of clients, {@code NONE} refuses all records. */
@@ -46,6 +49,7 @@ public final class Reserve {
     /** Set when a write found no space, until a check finds some. */
     private volatile boolean exhausted;
 
+    private volatile boolean isShort;
     private volatile long saidNanos;
     private volatile long wantedBytes;
     /** Number of bytes that can be staged before the file system must be asked again. */
@@ -65,6 +69,11 @@ public final class Reserve {
     /** Whether records that clients send are refused. */
     public boolean refusesClients() {
         return room != Room.ENOUGH;
+    }
+
+    /** Whether the free space is so near the reserve that tiered logs should give up their local copies. */
+    public boolean isShort() {
+        return isShort || refusesClients();
     }
 
     /**
@@ -161,6 +170,7 @@ public final class Reserve {
             long freeBytes = directory.disk().usableBytes(directory.path());
             long keptBytes = keptBytes();
             long soonFreeBytes = Math.max(0, freeBytes - stagedBytes);
+            isShort = soonFreeBytes - keptBytes < SHORT_RESERVES * Math.min(keptBytes, MAX_DEFAULT_BYTES);
             say(next(soonFreeBytes, keptBytes), soonFreeBytes, keptBytes);
             leftBytes.set(leftBytes(soonFreeBytes, keptBytes));
         } catch (IOException e) {

@@ -131,6 +131,16 @@ public final class LeaderEpochs {
         return content;
     }
 
+    /** The epochs that begin below an offset. */
+    public List<EpochStart> below(long offset) {
+        var now = entries;
+        var starts = new ArrayList<EpochStart>();
+        for (int i = 0; i < now.countBelow(offset); i++) {
+            starts.add(new EpochStart(now.epochs[i], now.starts[i]));
+        }
+        return starts;
+    }
+
     private static Entries read(Disk disk, Path file) throws IOException {
         var entries = NONE;
         for (var fields : CheckpointText.read(disk, file, FIELDS)) {

@@ -53,7 +53,7 @@ public final class AbandonedRecords {
         LOG.warn(
                 "The leader of {} in the restored metadata lacks the records from offset {} to {}. They are kept in {}",
                 log.partition(),
-                Math.max(fromOffset, view.logStartOffset()),
+                Math.max(fromOffset, view.localStartOffset()),
                 view.logEndOffset() - 1,
                 aside);
     }

@@ -34,8 +34,10 @@ final class LogReader {
             boolean atLeastOneBatch,
             boolean forResponse)
             throws IOException {
-        if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
-            return new ReadResult(ErrorCode.OFFSET_OUT_OF_RANGE, RecordBytes.EMPTY, null, view);
+        if (offset < view.localStartOffset() || offset > view.logEndOffset()) {
+            var error =
+                    view.isRemote(offset) ? ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE : ErrorCode.OFFSET_OUT_OF_RANGE;
+            return new ReadResult(error, RecordBytes.EMPTY, null, view);
         }
         long limit = view.limit(isolation);
         // Without room for a batch, no file is opened. A Fetch request may name thousands of partitions.
@@ -89,20 +91,9 @@ final class LogReader {
         }
         var range = (Chunk.FileRange) read.records().chunks().get(0);
         boolean wasRefused = range.source() instanceof LeasedFile;
-        if (!wasRefused) {
-            return read;
-        }
-        if (range.sizeBytes() > maxCopiedBytes) {
-            range.source().release();
-            read = read(view, offset, maxCopiedBytes, isolation, atLeastOneBatch);
-        }
-        int sizeBytes = read.records().sizeBytes();
-        if (sizeBytes == 0 || sizeBytes > maxCopiedBytes) {
-            return read;
-        }
-        var copy = ByteBuffer.allocate(sizeBytes);
-        read.copyTo(copy);
-        return new ReadResult(read.error(), RecordBytes.of(copy.flip()), read.abortedTransactions(), view);
+        return wasRefused
+                ? read.copied(maxCopiedBytes, () -> read(view, offset, maxCopiedBytes, isolation, atLeastOneBatch))
+                : read;
     }
 
     /**
@@ -197,8 +188,8 @@ final class LogReader {
             if (segment.maxTimestamp().timestampMs() < timestampMs) {
                 continue;
             }
-            long from = Math.max(segment.offsetBefore(timestampMs), view.logStartOffset());
-            var found = firstRecord(view, i, from, view.logStartOffset(), timestampMs);
+            long from = Math.max(segment.offsetBefore(timestampMs), view.localStartOffset());
+            var found = firstRecord(view, i, from, view.localStartOffset(), timestampMs);
             if (found != null) {
                 return found;
             }
@@ -222,14 +213,9 @@ final class LogReader {
                 if (headers.maxTimestampMs() < timestampMs || isBelow(leastOffset, headers)) {
                     continue;
                 }
-                var batch = readBatch(segment, headers);
-                try (var record = batch.walk()) {
-                    while (record.advance()) {
-                        if (record.timestamp() >= timestampMs && record.offset() >= leastOffset) {
-                            return new TimestampOffset(
-                                    record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
-                        }
-                    }
+                var found = TimestampOffset.firstIn(readBatch(segment, headers), timestampMs, leastOffset);
+                if (found != null) {
+                    return found;
                 }
             }
             segment.checkEnd(headers, nextOffset);
@@ -250,7 +236,7 @@ final class LogReader {
      * one batch header.
      */
     static long timestampAt(LogView view, long offset) throws IOException {
-        long from = Math.max(offset, view.logStartOffset());
+        long from = Math.max(offset, view.localStartOffset());
         int index = view.segmentOf(from);
         var place = find(view, index, from);
         while (place == null && ++index < view.segmentCount()) {

@@ -73,7 +73,13 @@ final class LogState {
      */
     volatile long checkpointedStart;
 
-    long logStartOffset;
+    volatile TieredRange tiered = TieredRange.NONE;
+    /** See {@link PartitionLog#pauseCompaction}. */
+    volatile boolean compactionPaused;
+
+    /** The first offset on this disk that may be read. */
+    long localStartOffset;
+
     long highWatermark;
 
     /** @param onStableStorage whether the partition's directory is known to survive a power loss */
@@ -94,9 +100,9 @@ final class LogState {
         producers.belongTo(this);
         this.epochs = loaded.epochs();
         this.appender = new Appender(context.partition(), chain, producers, epochs);
-        this.logStartOffset = loaded.logStartOffset();
+        this.localStartOffset = loaded.logStartOffset();
         this.checkpointedStart = loaded.logStartOffset();
-        this.highWatermark = Math.min(Math.max(highWatermark, logStartOffset), loaded.nextOffset());
+        this.highWatermark = Math.min(Math.max(highWatermark, localStartOffset), loaded.nextOffset());
         this.foundCleanedOffset = cleanedOffset;
         this.cleanedOffset = Math.min(cleanedOffset, loaded.nextOffset());
         producers.highWatermark(this.highWatermark);
@@ -122,11 +128,22 @@ final class LogState {
                 topicId.id(), partition().topic(), partition().partition());
     }
 
+    long logStartOffset() {
+        return Math.min(tiered.startOffset(), localStartOffset);
+    }
+
+    /** For the state that replaces this one, when the log's directory changes. */
+    LogState tieredLike(LogState before) {
+        tiered = before.tiered;
+        publish();
+        return this;
+    }
+
     void publish() {
         long firstUnstable = producers.firstUnstableOffset();
         long lastStable =
-                firstUnstable < 0 ? highWatermark : Math.min(highWatermark, Math.max(firstUnstable, logStartOffset));
-        view = chain.view(logStartOffset, highWatermark, lastStable);
+                firstUnstable < 0 ? highWatermark : Math.min(highWatermark, Math.max(firstUnstable, localStartOffset));
+        view = chain.view(logStartOffset(), localStartOffset, highWatermark, lastStable);
         scheduleFlush();
     }
 
@@ -146,7 +163,8 @@ final class LogState {
 
     /** Rebuilds the producer state for the new log end after a truncation. */
     void rebuildProducers(long endOffset, long nowMs) throws IOException {
-        ProducerRebuild.rebuild(producers, chain.all(), logStartOffset, endOffset, Collections.emptySortedSet(), nowMs);
+        ProducerRebuild.rebuild(
+                producers, chain.all(), localStartOffset, endOffset, Collections.emptySortedSet(), nowMs);
         producers.highWatermark(highWatermark);
     }
 

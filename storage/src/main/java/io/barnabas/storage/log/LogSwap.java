@@ -46,20 +46,21 @@ public final class LogSwap {
         }
         var loaded = new LoadedLog(
                 from.chain.all(),
-                from.logStartOffset,
+                from.localStartOffset,
                 from.chain.nextOffset(),
                 from.flusher.recoveryPoint(),
                 from.epochs,
                 from.producers);
         return PartitionLog.of(new LogState(
-                context,
-                from.topicId.in(context.path()),
-                from.config,
-                loaded,
-                from.highWatermark,
-                from.cleanedOffset,
-                false,
-                nowMs));
+                        context,
+                        from.topicId.in(context.path()),
+                        from.config,
+                        loaded,
+                        from.highWatermark,
+                        from.cleanedOffset,
+                        false,
+                        nowMs)
+                .tieredLike(from));
     }
 
     /**
@@ -179,7 +180,7 @@ public final class LogSwap {
                 source.context.lowered());
         var loaded = new LoadedLog(
                 copy.chain.all(),
-                Math.max(source.logStartOffset, copy.chain.firstOffset()),
+                Math.max(source.localStartOffset, copy.chain.firstOffset()),
                 end,
                 end,
                 source.epochs.copyTo(path),
@@ -194,7 +195,7 @@ public final class LogSwap {
                 true,
                 nowMs);
         state.recoveryCheckpoint.takeOver(copy.recoveryCheckpoint);
-        return PartitionLog.of(state);
+        return PartitionLog.of(state.tieredLike(source));
     }
 
     /**

@@ -14,10 +14,11 @@ import io.barnabas.storage.segment.Segment;
 
 /**
  * A log as it was at one moment: immutable, published by the owner after every change, read by any thread.
- * {@code logStartOffset ≤ lastStableOffset ≤ highWatermark ≤ logEndOffset}.
+ * {@code logStartOffset ≤ localStartOffset ≤ lastStableOffset ≤ highWatermark ≤ logEndOffset}.
  */
 public final class LogView {
     private final long logStartOffset;
+    private final long localStartOffset;
     private final long logEndOffset;
     private final long highWatermark;
     private final long lastStableOffset;
@@ -32,6 +33,7 @@ public final class LogView {
 
     LogView(
             long logStartOffset,
+            long localStartOffset,
             long logEndOffset,
             long highWatermark,
             long lastStableOffset,
@@ -40,6 +42,7 @@ public final class LogView {
             BatchTail tail,
             int tailCount) {
         this.logStartOffset = logStartOffset;
+        this.localStartOffset = localStartOffset;
         this.logEndOffset = logEndOffset;
         this.highWatermark = highWatermark;
         this.lastStableOffset = lastStableOffset;
@@ -52,6 +55,16 @@ public final class LogView {
     /** First offset that may be read. */
     public long logStartOffset() {
         return logStartOffset;
+    }
+
+    /** First offset that may be read from this disk. The records before it are in the object store. */
+    public long localStartOffset() {
+        return localStartOffset;
+    }
+
+    /** Whether the record at an offset is only in the object store. */
+    public boolean isRemote(long offset) {
+        return offset >= logStartOffset && offset < localStartOffset;
     }
 
     /** Offset that the next record gets. */
@@ -95,6 +108,23 @@ public final class LogView {
         long offsets = endOffset(index) - segments[index].baseOffset();
         double share = (double) bytes / Math.max(1, sizeBytes(index));
         return Math.min(endOffset(index), offset + 1 + (long) (Math.min(1, share) * offsets));
+    }
+
+    /** The end of the segment that has an offset: the base offset of the next one, or the log end offset. */
+    public long segmentEndOffset(long offset) {
+        return endOffset(segmentOf(offset));
+    }
+
+    /** Estimates how many bytes the local log has from an offset on. It is exact at the start of a segment. */
+    public long bytesFrom(long offset) {
+        int index = segmentOf(offset);
+        long offsets = Math.max(1, endOffset(index) - segments[index].baseOffset());
+        double share = (double) Math.max(0, endOffset(index) - offset) / offsets;
+        long bytes = (long) (Math.min(1, share) * sizeBytes(index));
+        for (int i = index + 1; i < segments.length; i++) {
+            bytes += sizeBytes(i);
+        }
+        return bytes;
     }
 
     long limit(ReadIsolation isolation) {

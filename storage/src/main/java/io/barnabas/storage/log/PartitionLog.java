@@ -17,6 +17,7 @@ import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.epoch.EpochEndOffset;
+import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.journal.JournalEntries;
@@ -419,6 +420,32 @@ public final class PartitionLog {
         return state.epochs.epochAt(offset);
     }
 
+    /** The leader epochs from the log start up to an offset. Thread-safe. */
+    public List<EpochStart> epochsBelow(long offset) {
+        return state.epochs.below(offset);
+    }
+
+    /** {@code producer.id.expiration.ms}. Thread-safe. */
+    public int producerExpirationMs() {
+        return state.producers.idExpirationMs();
+    }
+
+    /** The largest timestamp of the segment that has an offset, as retention sees it. Thread-safe. */
+    public long segmentTimestampMs(long offset) throws StorageException {
+        return fromView(
+                now -> now.segment(now.segmentOf(offset)).largestTimestampMs(now.sizeBytes(now.segmentOf(offset))));
+    }
+
+    /** No compaction begins while this is set, so that an upload can read the log as it is. Thread-safe. */
+    public void pauseCompaction(boolean paused) {
+        state.compactionPaused = paused;
+    }
+
+    /** Compaction must leave the records from this offset on, or the object store could miss a tombstone. Thread-safe. */
+    public long compactableEnd() {
+        return state.compactionPaused ? 0 : state.tiered.endOffset();
+    }
+
     /** Records that a leader epoch of this broker begins at the log end. */
     public void startEpoch(int epoch) {
         state.epochs.assign(epoch, state.chain.nextOffset());
@@ -482,7 +509,7 @@ public final class PartitionLog {
     public long logStartCheckpoint() {
         // This comes first, so that a truncation in this moment writes the checkpoint again.
         state.checkpointedStart = Long.MAX_VALUE;
-        return state.view.logStartOffset();
+        return state.view.localStartOffset();
     }
 
     /** Called after the log start checkpoint was written with this offset. */
@@ -652,8 +679,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Moves the log start offset up (DeleteRecords, or the leader's log start), so that records below it can no longer
-     * be read. {@link #deleteSegmentsUpTo} deletes whole segments below it.
+     * Moves the local start up (DeleteRecords, or the leader's log start), so that records below it can no longer be read
+     * from this disk. {@link #deleteSegmentsUpTo} deletes whole segments below it.
      *
      * @param offset ignored if it is above the high watermark
      * @return whether the log start offset moved
@@ -668,16 +695,16 @@ public final class PartitionLog {
      */
     public long deletableUpTo(long nowMs) throws StorageException {
         var settings = state.config;
+        return deletableUpTo(settings.delete(), settings.retentionMs(), settings.retentionBytes(), nowMs);
+    }
+
+    /** Like the other {@code deletableUpTo}, for another retention than that of the topic. */
+    public long deletableUpTo(boolean delete, long retentionMs, long retentionBytes, long nowMs)
+            throws StorageException {
         return fromView(now -> {
             var facts = now.facts();
             int count = Retention.deletable(
-                    facts,
-                    settings.delete(),
-                    settings.retentionMs(),
-                    settings.retentionBytes(),
-                    now.logStartOffset(),
-                    now.highWatermark(),
-                    nowMs);
+                    facts, delete, retentionMs, retentionBytes, now.localStartOffset(), now.highWatermark(), nowMs);
             return count == 0 ? facts.get(0).baseOffset() : facts.get(count - 1).nextOffset();
         });
     }

@@ -8,18 +8,64 @@ import java.util.List;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.producer.AbortedTransaction;
 
 /**
  * The result of a read. The caller must release the lease of each file range once, after the range was sent or dropped.
  *
- * @param error NONE or OFFSET_OUT_OF_RANGE
+ * @param error NONE, OFFSET_OUT_OF_RANGE, or OFFSET_MOVED_TO_TIERED_STORAGE if {@link #isRemote}
  * @param records batches; the first may begin below the requested offset, and the last may be incomplete
  * @param abortedTransactions ordered by first offset; null unless the read was {@link ReadIsolation#COMMITTED}
  * @param view the view that was read; a response must take the high watermark and the other offsets from it
  */
 public record ReadResult(
         ErrorCode error, RecordBytes records, List<AbortedTransaction> abortedTransactions, LogView view) {
+
+    /** Whether there are no records because only the object store has them. */
+    public boolean isRemote() {
+        return error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE;
+    }
+
+    /** Repeats a read with a lower limit. */
+    @FunctionalInterface
+    public interface SmallerRead {
+        ReadResult read() throws IOException;
+    }
+
+    /**
+     * Passes the lease of a file on to a response. If responses keep too many files open already, the records are copied.
+     *
+     * @param smaller reads at most {@code maxCopiedBytes}, or else one batch, which then keeps its file open
+     */
+    public ReadResult forResponse(int maxCopiedBytes, SmallerRead smaller) throws IOException {
+        if (records.sizeBytes() == 0) {
+            return this;
+        }
+        var range = (Chunk.FileRange) records.chunks().get(0);
+        var lease = ((LeasedFile) range.source()).passToResponse();
+        if (lease == null) {
+            return copied(maxCopiedBytes, smaller);
+        }
+        var passed = new Chunk.FileRange(lease, range.position(), range.sizeBytes());
+        return new ReadResult(error, RecordBytes.of(List.of(passed)), abortedTransactions, view);
+    }
+
+    /** See {@link #forResponse}. Precondition: there are records. */
+    ReadResult copied(int maxCopiedBytes, SmallerRead smaller) throws IOException {
+        var read = this;
+        if (records.sizeBytes() > maxCopiedBytes) {
+            ((Chunk.FileRange) records.chunks().get(0)).source().release();
+            read = smaller.read();
+        }
+        int sizeBytes = read.records.sizeBytes();
+        if (sizeBytes == 0 || sizeBytes > maxCopiedBytes) {
+            return read;
+        }
+        var copy = ByteBuffer.allocate(sizeBytes);
+        read.copyTo(copy);
+        return new ReadResult(read.error, RecordBytes.of(copy.flip()), read.abortedTransactions, read.view);
+    }
 
     /** Reads the records into memory and releases the leases. Precondition: the buffer has room for the records. */
     public void copyTo(ByteBuffer buffer) throws IOException {

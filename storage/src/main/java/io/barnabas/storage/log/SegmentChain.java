@@ -50,9 +50,10 @@ final class SegmentChain {
         return nextOffset;
     }
 
-    LogView view(long logStartOffset, long highWatermark, long lastStableOffset) {
+    LogView view(long logStartOffset, long localStartOffset, long highWatermark, long lastStableOffset) {
         return new LogView(
                 logStartOffset,
+                localStartOffset,
                 writtenEnd,
                 highWatermark,
                 lastStableOffset,

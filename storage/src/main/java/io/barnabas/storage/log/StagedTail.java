@@ -45,7 +45,8 @@ final class StagedTail {
         truncation.ensureForgotten(nowMs);
         try {
             var result = origin == AppendOrigin.REPLICATION || origin == AppendOrigin.MIRROR
-                    ? log.appender.stageReplicated(batches, leaderEpoch, origin, log.config, log.logStartOffset, nowMs)
+                    ? log.appender.stageReplicated(
+                            batches, leaderEpoch, origin, log.config, log.logStartOffset(), nowMs)
                     : log.appender.stageOwn(
                             batches,
                             leaderEpoch,
@@ -53,7 +54,7 @@ final class StagedTail {
                             verificationGuard,
                             transactionVersion,
                             log.config,
-                            log.logStartOffset,
+                            log.logStartOffset(),
                             nowMs);
             reserve();
             return result;

@@ -17,7 +17,7 @@ final class Trimming {
     }
 
     boolean advanceLogStart(long offset) throws StorageException {
-        if (log.gone || offset <= log.logStartOffset || offset > log.highWatermark) {
+        if (log.gone || offset <= log.localStartOffset || offset > log.highWatermark) {
             return false;
         }
         log.context.directory().ensureOnline();
@@ -45,8 +45,8 @@ final class Trimming {
     }
 
     private void startAt(long offset) throws IOException {
-        log.logStartOffset = offset;
-        log.epochs.truncateFromStart(offset);
+        log.localStartOffset = offset;
+        log.epochs.truncateFromStart(log.logStartOffset());
         log.producers.logStartOffset(offset);
     }
 
@@ -63,20 +63,37 @@ final class Trimming {
         if (count == 0) {
             return 0;
         }
-        long deleteMs = nowMs + log.config.fileDeleteDelayMs();
+        leaveToStore(chain.all().get(count).baseOffset());
+        // A tiered log that is short of space deletes early, and needs the space now.
+        boolean isUrgent =
+                log.tiered.isTiered() && log.context.directory().reserve().isShort();
+        long deleteMs = nowMs + (isUrgent ? 0 : log.config.fileDeleteDelayMs());
         try {
             var old = chain.removeOldest(count);
             var retired = new ArrayList<Path>();
             for (var segment : old) {
                 log.producers.retireSnapshot(segment.baseOffset()).ifPresent(retired::add);
             }
-            startAt(Math.max(log.logStartOffset, chain.firstOffset()));
+            startAt(Math.max(log.localStartOffset, chain.firstOffset()));
             log.publish();
             chain.retire(old, deleteMs);
             log.context.deletes().add(log.context.directory(), retired, deleteMs);
             return old.size();
         } catch (IOException e) {
             throw log.changeFailed("delete segments of", e);
+        }
+    }
+
+    /** If the disk is full, the deletion goes on: a restart then only forgets what the deleted segments said. */
+    private void leaveToStore(long offset) throws StorageException {
+        try {
+            if (log.tiered.startOffset() < offset) {
+                log.producers.leaveToStore(offset);
+            }
+        } catch (IOException e) {
+            if (!log.context.directory().isFullOrOutOfDescriptors(e)) {
+                throw log.changeFailed("note the tiered records of", e);
+            }
         }
     }
 

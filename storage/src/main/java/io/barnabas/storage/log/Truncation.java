@@ -34,8 +34,8 @@ final class Truncation {
                 noteCut(offset);
                 lowerRecoveryPoint(offset);
                 log.chain.truncateTo(offset, nowMs + log.config.fileDeleteDelayMs());
-                long startBefore = log.logStartOffset;
-                log.logStartOffset = Math.min(log.logStartOffset, offset);
+                long startBefore = log.localStartOffset;
+                log.localStartOffset = Math.min(log.localStartOffset, offset);
                 log.highWatermark = Math.min(log.highWatermark, offset);
                 log.epochs.truncateFromEnd(offset);
                 log.epochs.flush();
@@ -75,8 +75,8 @@ final class Truncation {
                 lowerRecoveryPoint(Math.min(offset, log.chain.firstOffset()));
                 log.chain.restartAt(offset, nowMs, nowMs + log.config.fileDeleteDelayMs());
                 log.flusher.restartedAt(offset);
-                long startBefore = log.logStartOffset;
-                log.logStartOffset = offset;
+                long startBefore = log.localStartOffset;
+                log.localStartOffset = offset;
                 log.highWatermark = offset;
                 log.epochs.clear();
                 log.epochs.flush();
@@ -201,7 +201,7 @@ final class Truncation {
      * would otherwise delete the records that are written from now on, if they end before that offset.
      */
     private void checkpointLowerStart(long startBefore) throws StorageException {
-        if (log.logStartOffset < startBefore && log.logStartOffset < log.checkpointedStart) {
+        if (log.localStartOffset < startBefore && log.localStartOffset < log.checkpointedStart) {
             log.context.lowered().checkpoint(log.context.directory());
         }
     }

@@ -53,6 +53,7 @@ public final class ProducerLedger {
     private long lastSnapshotOffset;
     private long reloadedMs;
     private int sweepProducers = FIRST_SWEEP_PRODUCERS;
+    private boolean continuesStore;
 
     /** An empty ledger; reads nothing from the disk until {@link #reload} or the first snapshot. */
     public ProducerLedger(Disk disk, Path directory, TopicPartition partition, ProducerSettings settings) {
@@ -88,6 +89,9 @@ public final class ProducerLedger {
     /** Writes a snapshot of the current state into another directory, durably, to prepare {@link #moveTo}. */
     public void copyTo(Path directory, long offset) throws IOException {
         snapshots.in(directory).write(offset, producers.values(), true);
+        if (continuesStore) {
+            snapshots.tieredFile().copyTo(directory);
+        }
     }
 
     /**
@@ -383,7 +387,7 @@ public final class ProducerLedger {
      */
     public long reload(long logStartOffset, long logEndOffset, long nowMs) throws IOException {
         reloadedMs = nowMs;
-        snapshots.keepWithin(logStartOffset, logEndOffset);
+        snapshots.keepWithin(lastUselessSnapshot(logStartOffset), logEndOffset);
         if (producers.isEmpty() && unstable.isEmpty() && endOffset > logEndOffset) {
             // There is nothing to forget. A snapshot would bring back transactions that have ended since.
             endOffset = logEndOffset;
@@ -407,10 +411,66 @@ public final class ProducerLedger {
     public ProducerLedger earlier(long logStartOffset, long upToOffset, long nowMs) throws IOException {
         var earlier = new ProducerLedger(rules, snapshots, settings, new ProducerMemory(null, ""));
         earlier.reloadedMs = nowMs;
-        var loaded = snapshots.load(logStartOffset, upToOffset);
+        var loaded = snapshots.load(lastUselessSnapshot(logStartOffset), upToOffset);
         earlier.endOffset = loaded.map(ProducerSnapshots.Loaded::offset).orElse(logStartOffset);
         loaded.ifPresent(snapshot -> earlier.restore(snapshot.producers(), nowMs));
         return earlier;
+    }
+
+    /** The snapshot at the local start describes records that still exist, if they are in the object store. */
+    private long lastUselessSnapshot(long localStartOffset) {
+        return continuesStore ? localStartOffset - 1 : localStartOffset;
+    }
+
+    /** Whether the log has a {@link TieredFile}. */
+    public boolean continuesStore() {
+        return continuesStore;
+    }
+
+    /** Call this before {@link #reload}, if the log has a {@link TieredFile}. */
+    public void foundTieredFile() {
+        continuesStore = true;
+    }
+
+    /** Call this before the segments below an offset are deleted, if their records stay in the object store. */
+    public void leaveToStore(long offset) throws IOException {
+        continuesStore = true;
+        snapshots.force(offset);
+        snapshots.tieredFile().write(encode(offset));
+    }
+
+    /** Takes over the producers of an upload. Precondition: {@link #truncateFullyAndStartAt} its end. */
+    public void startFromStore(long offset, byte[] uploaded, long nowMs) throws IOException {
+        restore(uploaded, nowMs);
+        takeSnapshot(offset, true);
+        leaveToStore(offset);
+    }
+
+    public void forgetStore() throws IOException {
+        if (continuesStore) {
+            continuesStore = false;
+            snapshots.tieredFile().delete();
+        }
+    }
+
+    /** Completes the last batches of each producer by those that only the object store has. */
+    public void addBatchesOfStore() throws IOException {
+        if (continuesStore) {
+            snapshots.tieredFile().addTo(earlierBatches());
+        }
+    }
+
+    public int idExpirationMs() {
+        return settings.idExpirationMs();
+    }
+
+    byte[] encode(long belowOffset) {
+        return ProducersCodec.encode(producers.values(), belowOffset);
+    }
+
+    void restore(byte[] encoded, long nowMs) throws IOException {
+        reloadedMs = nowMs;
+        restore(ProducersCodec.states(encoded), nowMs);
     }
 
     private void restore(List<ProducerState> states, long nowMs) {
@@ -434,6 +494,7 @@ public final class ProducerLedger {
     /** Forgets everything, after the log was emptied and continues at this offset. */
     public void truncateFullyAndStartAt(long offset) throws IOException {
         forget();
+        forgetStore();
         snapshots.cutAbove(-1);
         lastSnapshotOffset = 0;
         endOffset = offset;

@@ -35,6 +35,19 @@ final class ProducerSnapshots {
         return new ProducerSnapshots(disk, otherDirectory);
     }
 
+    TieredFile tieredFile() {
+        return new TieredFile(disk, directory);
+    }
+
+    /** Makes a snapshot durable, if there is one at this offset. */
+    void force(long offset) throws IOException {
+        if (offsets().contains(offset) && disk.exists(file(offset))) {
+            try (var channel = disk.open(file(offset))) {
+                Disk.force(channel);
+            }
+        }
+    }
+
     void moveTo(Path newDirectory) {
         directory = newDirectory;
         offsets = null;

@@ -1,8 +1,13 @@
 package io.barnabas.storage.producer;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
 
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.tier.ProducersData.BatchEntry;
+import io.barnabas.protocol.tier.ProducersData.ProducerEntry;
 
 /** What a log remembers of one producer: its epoch, its last five batches and its open transaction. */
 final class ProducerState {
@@ -40,6 +45,61 @@ final class ProducerState {
         this.coordinatorEpoch = coordinatorEpoch;
         this.lastTimestampMs = lastTimestampMs;
         this.transactionStart = transactionStart;
+    }
+
+    static ProducerState of(ProducerEntry entry) {
+        var state = new ProducerState(
+                entry.producerId(),
+                entry.epoch(),
+                entry.coordinatorEpoch(),
+                entry.timestampMs(),
+                entry.transactionStart());
+        state.leaderEpoch = entry.leaderEpoch();
+        state.inherited = packed(entry, true, INHERITED_BATCHES);
+        long[] recent = packed(entry, false, BATCHES);
+        state.batchCount = recent.length / LONGS_PER_BATCH;
+        state.batches = state.batchCount > 1 ? Arrays.copyOf(recent, BATCHES * LONGS_PER_BATCH) : recent;
+        return state;
+    }
+
+    private static long[] packed(ProducerEntry entry, boolean inherited, int maxBatches) {
+        return entry.batches().stream()
+                .filter(batch -> batch.inherited() == inherited)
+                .limit(maxBatches)
+                .flatMapToLong(batch -> LongStream.of(
+                        batch.lastOffset(), batch.timestampMs(), pack(batch.lastSequence(), batch.offsetDelta())))
+                .toArray();
+    }
+
+    /** Leaves out the batches at and above an offset. */
+    ProducerEntry toEntry(long endOffset) {
+        var entries = new ArrayList<BatchEntry>();
+        unpack(inherited, inherited.length, true, entries);
+        unpack(batches, batchCount * LONGS_PER_BATCH, false, entries);
+        entries.removeIf(batch -> batch.lastOffset() >= endOffset);
+        return new ProducerEntry()
+                .producerId(producerId)
+                .epoch(epoch)
+                .coordinatorEpoch(coordinatorEpoch)
+                .timestampMs(lastTimestampMs)
+                .transactionStart(transactionStart)
+                .leaderEpoch(leaderEpoch)
+                .batches(entries);
+    }
+
+    private static void unpack(long[] known, int length, boolean inherited, List<BatchEntry> into) {
+        for (int at = 0; at < length; at += LONGS_PER_BATCH) {
+            into.add(new BatchEntry()
+                    .lastOffset(known[at])
+                    .timestampMs(known[at + 1])
+                    .lastSequence((int) (known[at + 2] >> 32))
+                    .offsetDelta((int) known[at + 2])
+                    .inherited(inherited));
+        }
+    }
+
+    private static long pack(int lastSequence, int offsetDelta) {
+        return ((long) lastSequence << 32) | (offsetDelta & 0xffffffffL);
     }
 
     /**
@@ -112,7 +172,7 @@ final class ProducerState {
         int at = index * LONGS_PER_BATCH;
         batches[at] = lastOffset;
         batches[at + 1] = timestampMs;
-        batches[at + 2] = (long) lastSequence << 32 | offsetDelta & 0xffffffffL;
+        batches[at + 2] = pack(lastSequence, offsetDelta);
     }
 
     /** Ends the transaction by its marker, which may have a new epoch. */

@@ -15,6 +15,7 @@ import io.barnabas.storage.file.OpenFiles;
 import io.barnabas.storage.index.OffsetIndex;
 import io.barnabas.storage.index.TimeIndex;
 import io.barnabas.storage.producer.ProducerLedger;
+import io.barnabas.storage.producer.TieredFile;
 import io.barnabas.storage.producer.TransactionIndex;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
@@ -84,6 +85,9 @@ public final class LogLoader {
         var names = new TreeSet<>(Leftovers.clear(files.disk(), directory, listed));
         // A leftover of a compaction may have replaced the segment.
         summary = names.containsAll(listed) ? known : null;
+        if (names.contains(TieredFile.NAME)) {
+            producers.foundTieredFile();
+        }
         boolean epochsKnown = epochs.size() > 0;
         loadSegments(names, epochs, producers);
         if (!epochsKnown && rebuilt.size() + reindexed.size() < segments.size()) {
@@ -129,7 +133,9 @@ public final class LogLoader {
             epochs.prepend(earlier);
         }
         epochs.truncateFromEnd(nextOffset);
-        epochs.truncateFromStart(logStart);
+        if (!producers.continuesStore()) {
+            epochs.truncateFromStart(logStart);
+        }
         ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
         if (summary != null && !summary.hasProducers()) {
             producers.loadEmpty(logStart, nextOffset, nowMs);

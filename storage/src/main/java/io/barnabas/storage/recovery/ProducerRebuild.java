@@ -53,6 +53,7 @@ public final class ProducerRebuild {
             replay(producers, segment, from, endOffset, rebuilt.contains(segment.baseOffset()));
         }
         new EarlierBatchSearch(producers.earlierBatches(), segments, from).run();
+        producers.addBatchesOfStore();
     }
 
     /**

@@ -61,7 +61,7 @@ final class CopyFeed {
      */
     int step(int maxBytes, long nowMs) throws StorageException, DamagedSourceException {
         if (copy.isPartlyTruncated()) {
-            copyAnew(source.view().logStartOffset(), nowMs);
+            copyAnew(source.view().localStartOffset(), nowMs);
             trusted = true;
         }
         followCut(nowMs);
@@ -88,7 +88,7 @@ final class CopyFeed {
                 && trusted
                 && !copy.isPartlyTruncated()
                 && to.logEndOffset() == from.logEndOffset()
-                && to.logStartOffset() >= from.logStartOffset();
+                && to.localStartOffset() >= from.localStartOffset();
     }
 
     private void followCut(long nowMs) throws StorageException {
@@ -119,7 +119,7 @@ final class CopyFeed {
     private int copyNext(int maxBytes, long nowMs) throws StorageException, DamagedSourceException {
         var view = source.view();
         long end = copy.view().logEndOffset();
-        long from = Math.max(end, view.logStartOffset());
+        long from = Math.max(end, view.localStartOffset());
         if (from >= view.logEndOffset()) {
             if (end < view.logEndOffset()) {
                 copy.truncateFullyAndStartAt(view.logEndOffset(), nowMs);
@@ -146,10 +146,10 @@ final class CopyFeed {
             skipTo(read.view(), nowMs);
             return 0;
         }
-        boolean fits = first == end || first > end && end >= view.logStartOffset();
+        boolean fits = first == end || first > end && end >= view.localStartOffset();
         if (!fits && first < end && copy.view().sizeBytes() > 0) {
             // This should never happen: the copy does not end where a batch of the log ends.
-            copy.truncateFullyAndStartAt(view.logStartOffset(), nowMs);
+            copy.truncateFullyAndStartAt(view.localStartOffset(), nowMs);
             return 0;
         }
         if (!fits) {
@@ -187,7 +187,7 @@ final class CopyFeed {
      */
     private void skipTo(LogView view, long nowMs) throws StorageException {
         var now = copy.view();
-        if (now.sizeBytes() == 0 || now.logEndOffset() < view.logStartOffset()) {
+        if (now.sizeBytes() == 0 || now.logEndOffset() < view.localStartOffset()) {
             copy.truncateFullyAndStartAt(view.logEndOffset(), nowMs);
         } else {
             copy.skipTo(view.logEndOffset(), nowMs);
@@ -248,12 +248,12 @@ final class CopyFeed {
         if (highWatermark > copy.view().highWatermark()) {
             copy.advanceHighWatermark(highWatermark);
         }
-        long start = Math.min(source.view().logStartOffset(), copy.view().highWatermark());
-        if (start > copy.view().logStartOffset()) {
+        long start = Math.min(source.view().localStartOffset(), copy.view().highWatermark());
+        if (start > copy.view().localStartOffset()) {
             copy.advanceLogStart(start);
         }
         copy.deleteSegmentsUpTo(
-                Math.min(copy.view().logStartOffset(), copy.view().active().baseOffset()), nowMs);
+                Math.min(copy.view().localStartOffset(), copy.view().active().baseOffset()), nowMs);
     }
 
     /**
@@ -272,7 +272,7 @@ final class CopyFeed {
                 : DuplicateLogs.header(copy, copy.view().logEndOffset() - 1);
         if (last != null
                 && copy.cleanedOffset() == source.cleanedOffset()
-                && copy.view().logStartOffset() <= source.view().logStartOffset()
+                && copy.view().localStartOffset() <= source.view().localStartOffset()
                 && last.equals(DuplicateLogs.header(source, last.getLong(0)))) {
             LOG.info("The move of {} to {} continues at offset {}", source.partition(), target(), end());
             return;
@@ -283,7 +283,7 @@ final class CopyFeed {
                 source.partition(),
                 end(),
                 source.directory());
-        copyAnew(Math.min(source.view().logStartOffset(), end()), nowMs);
+        copyAnew(Math.min(source.view().localStartOffset(), end()), nowMs);
     }
 
     private void copyAnew(long offset, long nowMs) throws StorageException {

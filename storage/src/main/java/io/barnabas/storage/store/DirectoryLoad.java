@@ -193,6 +193,8 @@ final class DirectoryLoad {
                                 + " if you do not need its records",
                         path);
                 strays.found(directory, path);
+            } else if (name.equals(LogDirectory.REMOTE_CACHE)) {
+                LOG.debug("Ignoring {}, because it is a cache", path);
             } else if (partition.isEmpty()) {
                 LOG.warn("Ignoring directory {}, whose name is not of the form topic-partition", path);
             } else if (partition.get().topic().equals(METADATA_TOPIC)) {

@@ -98,7 +98,7 @@ final class DuplicateLogs {
         if (view.sizeBytes() == 0) {
             return true;
         }
-        if (all.view().logStartOffset() > view.logStartOffset()) {
+        if (all.view().localStartOffset() > view.localStartOffset()) {
             return false;
         }
         var last = header(part, view.logEndOffset() - 1);

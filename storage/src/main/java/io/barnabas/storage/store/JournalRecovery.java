@@ -166,7 +166,7 @@ final class JournalRecovery {
         }
         if (last < view.logEndOffset()) {
             var known = log.epochAt(last);
-            if (last < view.logStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
+            if (last < view.localStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
                 return true;
             }
         }
@@ -183,8 +183,8 @@ final class JournalRecovery {
             return false;
         }
         // The log may begin inside of this batch, because a client has deleted its first records.
-        log.advanceHighWatermark(view.logStartOffset());
-        log.advanceLogStart(view.logStartOffset());
+        log.advanceHighWatermark(view.localStartOffset());
+        log.advanceLogStart(view.localStartOffset());
         restored++;
         return true;
     }

@@ -148,7 +148,7 @@ public final class LogMove implements LogFollower {
             source.flush(nowMs);
         }
         flushCopy(nowMs);
-        if (copy.view().logStartOffset() != checkpointedStart) {
+        if (copy.view().localStartOffset() != checkpointedStart) {
             checkpoint();
         }
     }
@@ -164,7 +164,7 @@ public final class LogMove implements LogFollower {
     }
 
     private void checkpoint() throws StorageException {
-        long start = copy.view().logStartOffset();
+        long start = copy.view().localStartOffset();
         store.checkpointUnlessFull(target());
         checkpointedStart = start;
     }
@@ -186,7 +186,7 @@ public final class LogMove implements LogFollower {
         if (over || !copyRest(nowMs) || !feed.isLevel()) {
             return null;
         }
-        if (copy.view().logStartOffset() != checkpointedStart) {
+        if (copy.view().localStartOffset() != checkpointedStart) {
             return null;
         }
         var promoted = new LogSwap(source, copy, store.journal(source.directory()), store.journal(target())).run(nowMs);

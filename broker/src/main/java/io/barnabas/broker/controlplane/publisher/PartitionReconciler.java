@@ -1,19 +1,26 @@
 package io.barnabas.broker.controlplane.publisher;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.partition.RemoteLogs;
+import io.barnabas.broker.partition.TierState;
 import io.barnabas.broker.partition.WriteMode;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.TiersImage;
 import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -27,6 +34,7 @@ public final class PartitionReconciler {
     private final Uuid incarnationId;
     private final Partitions partitions;
     private final NodeConfig config;
+    private final Supplier<RemoteLogs> remote;
     private BrokerConfig current;
     private TopicSettings defaults;
 
@@ -34,8 +42,11 @@ public final class PartitionReconciler {
      * @param incarnationId the id with which this process registers. Until the metadata has it, this broker leads no
      *     partition: an earlier process may have been the leader, and this one may have lost some of its records
      * @param config the broker's defaults of topic configs, which may change at run time
+     * @param remote asked only for tiered topics
      */
-    public PartitionReconciler(int brokerId, Uuid incarnationId, Partitions partitions, NodeConfig config) {
+    public PartitionReconciler(
+            int brokerId, Uuid incarnationId, Partitions partitions, NodeConfig config, Supplier<RemoteLogs> remote) {
+        this.remote = remote;
         this.brokerId = brokerId;
         this.incarnationId = incarnationId;
         this.partitions = partitions;
@@ -65,12 +76,38 @@ public final class PartitionReconciler {
         for (TopicImage topic : change.topics()) {
             follow(change, topic);
         }
-        var reconfigured = defaultsChanged
+        // Adopted metadata may ask for tiering before the cluster can use it.
+        boolean tieringBegins =
+                BarnabasVersion.TIERED_STORAGE.isEnabled(after) && !BarnabasVersion.TIERED_STORAGE.isEnabled(before);
+        var reconfigured = defaultsChanged || tieringBegins
                 ? after.topics().all().stream()
                 : change.configs(ResourceType.TOPIC).stream().map(after.topics()::byName);
         reconfigured
                 .filter(topic -> topic != null && before.topics().byId(topic.id()) != null)
                 .forEach(topic -> reconfigure(topic, after));
+        if (!change.tierPointers().isEmpty()) {
+            followPointers(change);
+        }
+    }
+
+    private void followPointers(MetadataChange change) {
+        var after = change.after();
+        var settings = new HashMap<String, TopicSettings>();
+        for (PartitionId id : change.tierPointers()) {
+            var topic = after.topics().byId(id.topicId());
+            var partition = topic == null ? null : topic.partition(id.partition());
+            if (partition != null && isHere(partition)) {
+                reconfigure(
+                        after, topic, partition, settings.computeIfAbsent(topic.name(), name -> settings(after, name)));
+            }
+        }
+    }
+
+    /** Null unless the topic is tiered. */
+    private TierState tier(MetadataImage image, TopicImage topic, PartitionImage partition, TopicSettings settings) {
+        return TiersImage.isTiered(image, topic.name()) && InternalTopic.named(topic.name()) == null
+                ? new TierState(settings.tier(), image.tiers().pointer(topic.id(), partition.partition()), remote.get())
+                : null;
     }
 
     /** Only a record of the metadata log deletes records. A replica that is just missing from a snapshot keeps them. */
@@ -96,7 +133,8 @@ public final class PartitionReconciler {
                         new TopicIdPartition(topic.id(), topic.name(), partition.partition()),
                         copy == null ? leadership : leadership.ofCopy(mode(copy), copy.firstEpoch()),
                         settings.log(),
-                        minInsyncReplicas(settings, partition));
+                        minInsyncReplicas(settings, partition),
+                        tier(change.after(), topic, partition, settings));
             } else if (before != null && isHere(before)) {
                 remove(change, topic, partition, "it was reassigned to other brokers");
             }
@@ -107,12 +145,17 @@ public final class PartitionReconciler {
         var settings = settings(after, topic.name());
         for (PartitionImage partition : topic.partitions()) {
             if (isHere(partition)) {
-                partitions.reconfigure(
-                        new TopicPartition(topic.name(), partition.partition()),
-                        settings.log(),
-                        minInsyncReplicas(settings, partition));
+                reconfigure(after, topic, partition, settings);
             }
         }
+    }
+
+    private void reconfigure(MetadataImage image, TopicImage topic, PartitionImage partition, TopicSettings settings) {
+        partitions.reconfigure(
+                new TopicPartition(topic.name(), partition.partition()),
+                settings.log(),
+                minInsyncReplicas(settings, partition),
+                tier(image, topic, partition, settings));
     }
 
     private boolean isHere(PartitionImage partition) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.TopicConfigs;
+import io.barnabas.broker.partition.TierSettings;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.TimestampType;
 import io.barnabas.storage.log.Durability;
@@ -17,8 +18,13 @@ import io.barnabas.storage.log.LogConfig;
  * configs on top of the broker's defaults. The values were validated when they were set.
  *
  * @param minInsyncReplicas {@code min.insync.replicas}
+ * @param tier has an effect only if the topic is tiered
  */
-public record TopicSettings(LogConfig log, int minInsyncReplicas) {
+public record TopicSettings(LogConfig log, int minInsyncReplicas, TierSettings tier) {
+    /** The value of {@code local.retention.*} that stands for the total retention. */
+    private static final long AS_TOTAL = -2;
+    /** The value of {@code remote.copy.lag.*} that stands for the local retention. */
+    private static final long AS_LOCAL = -1;
 
     /** The settings of a topic that has these configs of its own. */
     public static TopicSettings of(BrokerConfig broker, Map<String, String> overrides) {
@@ -66,7 +72,22 @@ public record TopicSettings(LogConfig log, int minInsyncReplicas) {
                         texts.text("durability", d.durability().name()).toUpperCase(Locale.ROOT)))
                 .preallocate(Boolean.parseBoolean(texts.text("preallocate", "false")))
                 .build();
-        return new TopicSettings(log, (int) texts.number("min.insync.replicas", 1));
+        return new TopicSettings(log, (int) texts.number("min.insync.replicas", 1), tier(texts, log));
+    }
+
+    private static TierSettings tier(Texts texts, LogConfig log) {
+        long localMs = resolved(texts.number("local.retention.ms", AS_TOTAL), AS_TOTAL, log.retentionMs());
+        long localBytes = resolved(texts.number("local.retention.bytes", AS_TOTAL), AS_TOTAL, log.retentionBytes());
+        return new TierSettings(
+                localMs,
+                localBytes,
+                Boolean.parseBoolean(texts.text("remote.log.copy.disable", "false")),
+                resolved(texts.number("remote.copy.lag.ms", 0), AS_LOCAL, localMs),
+                resolved(texts.number("remote.copy.lag.bytes", AS_LOCAL), AS_LOCAL, localBytes));
+    }
+
+    private static long resolved(long value, long reference, long referred) {
+        return value == reference ? Math.max(-1, referred) : value;
     }
 
     private static Optional<Compression> compression(String codec) {

@@ -108,6 +108,10 @@ public final class ColdReads {
         var range = (Chunk.FileRange) fetched.data().records().chunks().get(0);
         var log = fetched.partition().log();
         long offset = fetched.target().offset();
+        if (log.view().isRemote(offset)) {
+            warm(range);
+            return 0;
+        }
         long cachedBytes = READS_ASSUMED * range.sizeBytes();
         long mostNs = CACHED_NS;
         try (var old = OldRecords.open(log, offset, range).orElse(null)) {

@@ -84,9 +84,11 @@ public final class DeleteRecordsHandler extends AbstractHandler<DeleteRecordsReq
         var outcome = new CompletableFuture<ErrorCode>();
         partition.worker().execute(() -> {
             try {
+                var view = partition.log().view();
+                long start = Math.max(view.logStartOffset(), offset == -1 ? view.highWatermark() : offset);
                 var error = partition.deleteRecords(offset);
                 if (error == ErrorCode.NONE) {
-                    partition.whenDeleted(partition.log().view().logStartOffset(), outcome);
+                    partition.whenDeleted(start, outcome);
                 } else {
                     outcome.complete(error);
                 }

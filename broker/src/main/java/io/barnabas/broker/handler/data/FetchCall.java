@@ -213,7 +213,7 @@ final class FetchCall implements Waiters.Waiter, Runnable {
      */
     private boolean grownSince(List<FetchedPartition> fetched) {
         for (var one : fetched) {
-            if (FetchReader.end(one.partition().log().view(), limits.fetcher().isolation()) != one.seenEndOffset()) {
+            if (one.isOutdated(limits.fetcher().isolation())) {
                 return true;
             }
         }

@@ -1,11 +1,13 @@
 package io.barnabas.broker.handler.data;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.WriteMode;
 import io.barnabas.broker.replication.ReplicationThrottle;
@@ -19,7 +21,6 @@ import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.epoch.EpochEndOffset;
-import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
@@ -132,7 +133,7 @@ final class FetchReader {
             return failed(target, partition, epochCheck);
         }
         var fetcher = limits.fetcher();
-        if (!leadership.local() && !fetcher.readsFollowers()) {
+        if (!leadership.local() && (!fetcher.readsFollowers() || partition.awaitsStore())) {
             return failed(target, partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
         if (fetcher.isFollower() && !leadership.replicas().contains(fetcher.brokerId())) {
@@ -161,7 +162,7 @@ final class FetchReader {
         }
         try {
             return readLog(target, partition, leadership.epoch(), left, fetcher, atLeastOneBatch);
-        } catch (StorageException e) {
+        } catch (IOException e) {
             return failed(target, partition, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (CorruptRecordsException e) {
             LOG.debug("Offset {} of {} cannot be read", target.offset(), partition, e);
@@ -179,7 +180,7 @@ final class FetchReader {
             int left,
             Fetcher fetcher,
             boolean atLeastOneBatch)
-            throws StorageException {
+            throws IOException {
         if (target.lastFetchedEpoch() >= 0) {
             var diverging = divergence(target, partition);
             if (diverging != null) {
@@ -231,14 +232,27 @@ final class FetchReader {
 
     private FetchedPartition readRecords(
             FetchTarget target, Partition partition, int left, Fetcher fetcher, boolean atLeastOneBatch)
-            throws StorageException {
+            throws IOException {
         boolean delayed =
                 fetcher.isFollower() && throttle.delays(partition.name()) && !partition.isInSync(fetcher.brokerId());
         int maxBytes = delayed ? 0 : Math.min(target.maxBytes(), left);
-        ReadResult read = partition
-                .log()
-                .readForResponse(
-                        target.offset(), maxBytes, MAX_COPIED_BYTES, fetcher.isolation(), atLeastOneBatch && !delayed);
+        var tier = partition.tier();
+        int endedDownloads = tier == null ? 0 : tier.endedDownloads();
+        var isolation = fetcher.isolation();
+        // A follower does not copy what the object store has.
+        ReadResult read = fetcher.isFollower()
+                ? partition
+                        .log()
+                        .readForResponse(
+                                target.offset(), maxBytes, MAX_COPIED_BYTES, isolation, atLeastOneBatch && !delayed)
+                : PartitionReads.readForResponse(
+                        partition, target.offset(), maxBytes, MAX_COPIED_BYTES, isolation, atLeastOneBatch);
+        if (read.isRemote() && !fetcher.isFollower()) {
+            var data = data(target, read.view())
+                    .records(RecordBytes.EMPTY)
+                    .abortedTransactions(isolation == ReadIsolation.COMMITTED ? List.of() : null);
+            return new FetchedPartition(target, partition, data, end(read.view(), isolation), endedDownloads);
+        }
         if (read.error() != ErrorCode.NONE) {
             return failed(target, partition, read.error());
         }

@@ -12,8 +12,23 @@ import io.barnabas.storage.log.ReadIsolation;
  *
  * @param partition null if this broker does not have it
  * @param seenEndOffset the end of what the client could read at that time; -1 if the read failed
+ * @param seenDownloads if the records are being downloaded: how many downloads of the partition had ended; otherwise -1
  */
-record FetchedPartition(FetchTarget target, Partition partition, PartitionData data, long seenEndOffset) {
+record FetchedPartition(
+        FetchTarget target, Partition partition, PartitionData data, long seenEndOffset, int seenDownloads) {
+    FetchedPartition(FetchTarget target, Partition partition, PartitionData data, long seenEndOffset) {
+        this(target, partition, data, seenEndOffset, -1);
+    }
+
+    /** Whether a read would find more now. */
+    boolean isOutdated(ReadIsolation isolation) {
+        if (seenDownloads != -1) {
+            var tier = partition.tier();
+            return tier == null || tier.endedDownloads() != seenDownloads;
+        }
+        return FetchReader.end(partition.log().view(), isolation) != seenEndOffset;
+    }
+
     int sizeBytes() {
         return data.records() == null ? 0 : data.records().sizeBytes();
     }

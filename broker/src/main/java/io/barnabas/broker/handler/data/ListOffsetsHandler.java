@@ -2,13 +2,17 @@ package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.WriteMode;
 import io.barnabas.broker.request.AbstractHandler;
@@ -28,8 +32,10 @@ import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.barnabas.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
 import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.TimestampOffset;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Negative timestamps ask for special offsets: -1 the end, -2 the start, -3 (v7) the record with the largest
  * timestamp, -4 (v8) the start of the local log, -5 (v9) the end of the tiered log, -6 (v11) the first offset that is
- * not tiered yet. This broker has no tiered storage, so -4 means the same as -2, and -5 and -6 give no offset.
+ * not tiered yet. A search in the object store holds no thread.
  *
  * <p>For a moment after its election, a leader may not know the high watermark. It then responds with
  * OFFSET_NOT_AVAILABLE, or below v5 with LEADER_NOT_AVAILABLE (KIP-207).
@@ -73,8 +79,8 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
     @Override
     public CompletionStage<ListOffsetsResponse> handle(RequestContext context, ListOffsetsRequest request) {
         return readsRecords(request)
-                ? CompletableFuture.supplyAsync(() -> answer(context, request), readers)
-                : CompletableFuture.completedFuture(answer(context, request));
+                ? CompletableFuture.completedFuture(request).thenComposeAsync(same -> answer(context, request), readers)
+                : answer(context, request);
     }
 
     private static boolean readsRecords(ListOffsetsRequest request) {
@@ -88,11 +94,12 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
         return false;
     }
 
-    private ListOffsetsResponse answer(RequestContext context, ListOffsetsRequest request) {
+    private CompletionStage<ListOffsetsResponse> answer(RequestContext context, ListOffsetsRequest request) {
         var twice = duplicates(request);
         var refused = new HashSet<TopicPartition>();
         var response = new ListOffsetsResponse();
         var hidden = new ArrayList<ListOffsetsTopicResponse>();
+        var searches = new ArrayList<CompletableFuture<Runnable>>();
         for (var topic : request.topics()) {
             if (!context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                 hidden.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
@@ -102,7 +109,7 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
             for (var partition : topic.partitions()) {
                 var name = new TopicPartition(topic.name(), partition.partitionIndex());
                 if (!twice.contains(name)) {
-                    answered.partitions().add(list(context.apiVersion(), request, name, partition));
+                    add(answered.partitions(), list(context.apiVersion(), request, name, partition), searches);
                 } else if (refused.add(name)) {
                     answered.partitions().add(failed(partition, ErrorCode.INVALID_REQUEST));
                 }
@@ -110,7 +117,23 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
             response.topics().add(answered);
         }
         response.topics().addAll(hidden);
-        return response;
+        return CompletableFutures.inOrder(searches).thenApply(results -> {
+            results.forEach(Runnable::run);
+            return response;
+        });
+    }
+
+    /** A search that goes on keeps its place. It yields the step that fills this in, once all have ended. */
+    private static void add(
+            List<ListOffsetsPartitionResponse> answers,
+            CompletableFuture<ListOffsetsPartitionResponse> answer,
+            List<CompletableFuture<Runnable>> searches) {
+        int place = answers.size();
+        var known = answer.getNow(null);
+        answers.add(known);
+        if (known == null) {
+            searches.add(answer.thenApply(found -> () -> answers.set(place, found)));
+        }
     }
 
     private static Set<TopicPartition> duplicates(ListOffsetsRequest request) {
@@ -127,49 +150,73 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
         return twice;
     }
 
-    private ListOffsetsPartitionResponse list(
+    private CompletableFuture<ListOffsetsPartitionResponse> list(
             short version, ListOffsetsRequest request, TopicPartition name, ListOffsetsPartition asked) {
-        if (!supported(asked.timestamp(), version)) {
-            return failed(asked, ErrorCode.UNSUPPORTED_VERSION);
-        }
         Partition partition = partitions.find(name);
+        var refusal = supported(asked.timestamp(), version)
+                ? refusal(request, name, partition, asked)
+                : ErrorCode.UNSUPPORTED_VERSION;
+        if (refusal != ErrorCode.NONE) {
+            return CompletableFuture.completedFuture(failed(asked, refusal));
+        }
+        try {
+            return find(partition, request, asked.timestamp())
+                    .handle((found, failure) -> failure == null
+                            ? found(version, request, partition, asked, found)
+                            : failed(partition, asked, CompletableFutures.unwrap(failure)))
+                    .toCompletableFuture();
+        } catch (StorageException | CorruptRecordsException e) {
+            return CompletableFuture.completedFuture(failed(partition, asked, e));
+        }
+    }
+
+    private ErrorCode refusal(
+            ListOffsetsRequest request, TopicPartition name, Partition partition, ListOffsetsPartition asked) {
         if (partitions.isOffline(name)) {
-            return failed(asked, ErrorCode.KAFKA_STORAGE_ERROR);
+            return ErrorCode.KAFKA_STORAGE_ERROR;
         }
         if (partition == null) {
-            return failed(
-                    asked,
-                    cluster.contains(name) ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            return cluster.contains(name) ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         }
         var leadership = partition.leadership();
         ErrorCode epochCheck = leadership.check(asked.currentLeaderEpoch());
         if (epochCheck != ErrorCode.NONE) {
-            return failed(asked, epochCheck);
+            return epochCheck;
         }
-        if (!leadership.local() && request.replicaId() != DEBUGGING_CONSUMER) {
-            return failed(asked, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        return leadership.local() || request.replicaId() == DEBUGGING_CONSUMER
+                ? ErrorCode.NONE
+                : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    }
+
+    private static ListOffsetsPartitionResponse found(
+            short version,
+            ListOffsetsRequest request,
+            Partition partition,
+            ListOffsetsPartition asked,
+            TimestampOffset found) {
+        if (request.replicaId() == CONSUMER && isUnknown(partition, asked.timestamp(), found)) {
+            return failed(
+                    asked,
+                    version >= FIRST_NOT_AVAILABLE_VERSION
+                            ? ErrorCode.OFFSET_NOT_AVAILABLE
+                            : ErrorCode.LEADER_NOT_AVAILABLE);
         }
-        try {
-            var found = find(partition, request, asked.timestamp());
-            if (request.replicaId() == CONSUMER && isUnknown(partition, asked.timestamp(), found)) {
-                return failed(
-                        asked,
-                        version >= FIRST_NOT_AVAILABLE_VERSION
-                                ? ErrorCode.OFFSET_NOT_AVAILABLE
-                                : ErrorCode.LEADER_NOT_AVAILABLE);
-            }
-            var answer =
-                    failed(asked, ErrorCode.NONE).timestamp(found.timestampMs()).offset(found.offset());
-            if (version >= FIRST_EPOCH_VERSION) {
-                answer.leaderEpoch(found.leaderEpoch());
-            }
-            return answer;
-        } catch (StorageException e) {
-            return failed(asked, ErrorCode.KAFKA_STORAGE_ERROR);
-        } catch (CorruptRecordsException e) {
-            LOG.debug("The offset of {} for timestamp {} cannot be found", partition, asked.timestamp(), e);
+        var answer =
+                failed(asked, ErrorCode.NONE).timestamp(found.timestampMs()).offset(found.offset());
+        if (version >= FIRST_EPOCH_VERSION) {
+            answer.leaderEpoch(found.leaderEpoch());
+        }
+        return answer;
+    }
+
+    private static ListOffsetsPartitionResponse failed(
+            Partition partition, ListOffsetsPartition asked, Throwable cause) {
+        LOG.debug("The offset of {} for timestamp {} cannot be found", partition, asked.timestamp(), cause);
+        if (cause instanceof CorruptRecordsException) {
             return failed(asked, ErrorCode.CORRUPT_MESSAGE);
         }
+        return failed(
+                asked, cause instanceof TimeoutException ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.KAFKA_STORAGE_ERROR);
     }
 
     private static boolean supported(long timestampMs, short version) {
@@ -197,14 +244,24 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
         return (timestampMs == LATEST || isSearch && found.offset() < 0) && partition.isCommitUnknown();
     }
 
-    private static TimestampOffset find(Partition partition, ListOffsetsRequest request, long timestampMs)
-            throws StorageException {
-        var log = partition.log();
-        var view = log.view();
+    private static CompletionStage<TimestampOffset> find(
+            Partition partition, ListOffsetsRequest request, long timestampMs) throws StorageException {
+        var view = partition.log().view();
         boolean consumer = request.replicaId() == CONSUMER;
         long limit = !consumer
                 ? view.logEndOffset()
                 : request.isolationLevel() == READ_COMMITTED ? view.lastStableOffset() : view.highWatermark();
+        if (timestampMs < 0 && timestampMs != MAX_TIMESTAMP) {
+            return CompletableFuture.completedFuture(special(partition, timestampMs, limit));
+        }
+        var search = timestampMs == MAX_TIMESTAMP
+                ? PartitionReads.offsetOfMaxTimestamp(partition, request.timeoutMs())
+                : PartitionReads.offsetForTimestamp(partition, timestampMs, request.timeoutMs());
+        return search.thenApply(found -> found.offset() < limit ? found : TimestampOffset.NONE);
+    }
+
+    private static TimestampOffset special(Partition partition, long timestampMs, long limit) {
+        var log = partition.log();
         if (timestampMs == LATEST) {
             // The next records of a copy have epochs of its source, and a client's position must not be above them.
             var leadership = partition.leadership();
@@ -212,15 +269,24 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
                     leadership.mode() == WriteMode.MIRRORED ? log.epochAt(limit).orElse(-1) : leadership.epoch();
             return new TimestampOffset(-1, limit, epoch);
         }
-        if (timestampMs == EARLIEST || timestampMs == EARLIEST_LOCAL) {
-            int epoch = log.epochAt(view.logStartOffset()).orElse(-1);
-            return new TimestampOffset(-1, view.logStartOffset(), epoch);
+        if (timestampMs == EARLIEST) {
+            return withEpoch(log, log.view().logStartOffset());
         }
-        if (timestampMs == LATEST_TIERED || timestampMs == EARLIEST_PENDING_UPLOAD) {
-            return TimestampOffset.NONE;
+        if (timestampMs == EARLIEST_LOCAL) {
+            return withEpoch(log, log.view().localStartOffset());
         }
-        var found = timestampMs == MAX_TIMESTAMP ? log.offsetOfMaxTimestamp() : log.offsetForTimestamp(timestampMs);
-        return found.offset() < limit ? found : TimestampOffset.NONE;
+        var tier = partition.tier();
+        var pointer = tier == null ? TierPointer.NONE : tier.pointer();
+        if (timestampMs == LATEST_TIERED) {
+            return pointer.hasRecords() ? withEpoch(log, pointer.endOffset() - 1) : TimestampOffset.NONE;
+        }
+        return tier == null
+                ? TimestampOffset.NONE
+                : withEpoch(log, Math.max(pointer.endOffset(), log.view().logStartOffset()));
+    }
+
+    private static TimestampOffset withEpoch(PartitionLog log, long offset) {
+        return new TimestampOffset(-1, offset, log.epochAt(offset).orElse(-1));
     }
 
     private static ListOffsetsPartitionResponse failed(ListOffsetsPartition asked, ErrorCode error) {

@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -167,7 +168,17 @@ public final class LetterWriter implements DeadLetters {
                 return CompletableFuture.completedFuture(null);
             }
             var to = (LetterTopics.Found) lookup;
-            var batch = pack(to);
+            DeadLetterRecords.Batch batch;
+            try (var originals = new OriginalRecordReader(source)) {
+                batch = letters.pack(
+                        nextOffset, to.maxBytes(), clock.nowMs(), to.copies() ? originals::find : offset -> null);
+                if (originals.remoteOffset() >= 0) {
+                    // A letter must not lose its key and value to a store that is slow. This gives up the turn.
+                    PartitionReads.whenReadable(source, originals.remoteOffset())
+                            .whenComplete((nothing, failure) -> timer.schedule(SHORTEST_PAUSE_MS, this::queue));
+                    return CompletableFuture.completedFuture(null);
+                }
+            }
             return producer.produce(to.partition(), to.topicId(), to.leader(), batch)
                     .thenAccept(error -> {
                         if (error == ErrorCode.NONE) {
@@ -177,13 +188,6 @@ public final class LetterWriter implements DeadLetters {
                             failed(to.partition() + " answered " + error, mayPass(error));
                         }
                     });
-        }
-
-        private DeadLetterRecords.Batch pack(LetterTopics.Found to) {
-            try (var originals = new OriginalRecordReader(source.log())) {
-                return letters.pack(
-                        nextOffset, to.maxBytes(), clock.nowMs(), to.copies() ? originals::find : offset -> null);
-            }
         }
 
         private void written(DeadLetterRecords.Batch batch) {

@@ -3,11 +3,12 @@ package io.barnabas.broker.share.letters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordCursor;
-import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ final class OriginalRecordReader implements AutoCloseable {
     private static final long MAX_RECORD_BYTES =
             Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    private final PartitionLog log;
+    private final Partition partition;
     private final RecordBatch batch = new RecordBatch();
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private int position;
@@ -31,9 +32,15 @@ final class OriginalRecordReader implements AutoCloseable {
 
     private long cursorOffset;
     private boolean unreadable;
+    private long remoteOffset = -1;
 
-    OriginalRecordReader(PartitionLog log) {
-        this.log = log;
+    OriginalRecordReader(Partition partition) {
+        this.partition = partition;
+    }
+
+    /** The offset of a record that was not found because it must be downloaded first; −1 if there is none. */
+    long remoteOffset() {
+        return remoteOffset;
     }
 
     /** Returns a cursor at the record, valid until the next call; null if the record is gone or cannot be read. */
@@ -46,9 +53,13 @@ final class OriginalRecordReader implements AutoCloseable {
                 close();
             }
         } catch (IOException | CorruptRecordsException e) {
+            if (remoteOffset >= 0) {
+                unreadable = true;
+                return null;
+            }
             LOG.warn(
                     "Dead letters for {} from offset {} may lack key and value, which cannot be read: {}",
-                    log.partition(),
+                    partition,
                     offset,
                     e.toString());
             // After a bad batch, the next one may be good.
@@ -74,7 +85,11 @@ final class OriginalRecordReader implements AutoCloseable {
         if (openInChunk(offset)) {
             return true;
         }
-        var result = log.read(offset, CHUNK_BYTES, ReadIsolation.HIGH_WATERMARK, true);
+        // Until the read has worked, because a download that has failed is tried again.
+        remoteOffset = partition.log().view().isRemote(offset) ? offset : -1;
+        var result = PartitionReads.read(partition, offset, CHUNK_BYTES, ReadIsolation.HIGH_WATERMARK, true);
+        unreadable = result.isRemote();
+        remoteOffset = unreadable ? offset : -1;
         if (result.error() != ErrorCode.NONE) {
             return false;
         }

@@ -5,12 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.log.LogView;
-import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.producer.AbortedTransaction;
@@ -24,14 +25,14 @@ final class LogPiece implements AutoCloseable {
     /** Null if nothing was found. */
     private final Chunk.FileRange range;
 
-    LogPiece(PartitionLog log, long offset, int maxBytes, ReadIsolation isolation) throws IOException {
-        this.read = log.read(offset, maxBytes, isolation, true);
+    LogPiece(Partition partition, long offset, int maxBytes, ReadIsolation isolation) throws IOException {
+        this.read = PartitionReads.read(partition, offset, maxBytes, isolation, true);
         this.offset = offset;
         var chunks = read.records().chunks();
         this.range = chunks.isEmpty() ? null : (Chunk.FileRange) chunks.get(0);
     }
 
-    /** Whether the log no longer has the offset. */
+    /** Whether the log no longer has the offset, or its records must be downloaded first. */
     boolean isOutOfRange() {
         return read.error() != ErrorCode.NONE;
     }

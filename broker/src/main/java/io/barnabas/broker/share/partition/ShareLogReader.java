@@ -31,7 +31,7 @@ final class ShareLogReader {
         long offset = window.nextOffset(rules);
         var isolation = rules.readsCommitted() ? ReadIsolation.COMMITTED : ReadIsolation.HIGH_WATERMARK;
         List<AcquiredRange> acquired = List.of();
-        try (var piece = new LogPiece(partition.log(), offset, Math.min(demand.maxBytes(), MAX_BYTES), isolation)) {
+        try (var piece = new LogPiece(partition, offset, Math.min(demand.maxBytes(), MAX_BYTES), isolation)) {
             if (piece.isOutOfRange()) {
                 return DeliveredRecords.NOTHING;
             }
@@ -71,7 +71,11 @@ final class ShareLogReader {
     /** Archives the offsets up to the limit, if compaction has removed them all. */
     private static DeliveredRecords skipGap(Partition partition, InFlightRecords window, long offset, long limit)
             throws IOException {
-        try (var beyond = new LogPiece(partition.log(), offset, 1, ReadIsolation.LOG_END)) {
+        try (var beyond = new LogPiece(partition, offset, 1, ReadIsolation.LOG_END)) {
+            if (beyond.isOutOfRange()) {
+                // The log start or the local start has just passed the offset.
+                return DeliveredRecords.NOTHING;
+            }
             var next = beyond.batches(offset + 1);
             long gapEnd = next.isEmpty() ? limit : Math.min(limit, next.get(0).baseOffset());
             if (gapEnd <= offset) {
@@ -92,7 +96,7 @@ final class ShareLogReader {
     static long warm(Partition partition, long offset, ShareDiskThreads disks) throws IOException {
         long upTo = offset + 1;
         // Twice as much, because a read that begins at the end of the first half goes on into the second.
-        try (var piece = new LogPiece(partition.log(), offset, 2 * MAX_BYTES, ReadIsolation.HIGH_WATERMARK)) {
+        try (var piece = new LogPiece(partition, offset, 2 * MAX_BYTES, ReadIsolation.HIGH_WATERMARK)) {
             if (piece.range() != null) {
                 disks.warm(piece.range());
                 for (var batch : piece.batches(Long.MAX_VALUE)) {

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.broker.partition.Waiters;
 import io.barnabas.broker.share.partition.SharePartitions.Surroundings;
 import io.barnabas.broker.share.state.ShareStates;
@@ -44,6 +45,9 @@ public final class SharePartition {
     private volatile ShareRules rules;
     private volatile long nextOffset = InFlightRecords.NEVER;
     private volatile boolean isReady;
+    /** Whether the next records are on their way from the object store. Fetches turn to other partitions meanwhile. */
+    private volatile boolean downloading;
+
     private volatile ShareSnapshot snapshot;
 
     /** Null until it is unloaded. */
@@ -59,6 +63,9 @@ public final class SharePartition {
     private Timer.Deadline alarm;
     private long alarmMs = InFlightRecords.NEVER;
     private long retryMs = InFlightRecords.NEVER;
+
+    /** Whether the next claim is told that a download has failed. */
+    private boolean downloadFailed;
 
     /** The claims that wait while records are brought into the page cache. */
     private List<ShareFetchClaim> cold = List.of();
@@ -87,7 +94,9 @@ public final class SharePartition {
 
     /** Whether a {@link #claim} is worth its while. */
     public boolean mayHaveRecords() {
-        return nextOffset < ShareLogReader.limit(partition.log().view(), rules) && unverified.get() == 0;
+        return nextOffset < ShareLogReader.limit(partition.log().view(), rules)
+                && unverified.get() == 0
+                && !downloading;
     }
 
     /** Estimates how many bytes could be acquired, from the mean size of the log's records. */
@@ -371,7 +380,10 @@ public final class SharePartition {
                                 .pageCache()
                                 .expectsHit(view, offset, partition.clock().nanoTime())
                         || (offset >= warmFrom && offset < warmTo);
-                if (offset < ShareLogReader.limit(view, now)) {
+                if (downloadFailed) {
+                    downloadFailed = false;
+                    delivery = DeliveredRecords.failed(ErrorCode.KAFKA_STORAGE_ERROR);
+                } else if (offset < ShareLogReader.limit(view, now) && !awaitsDownload(offset)) {
                     if (!isWarm) {
                         awaitDisk(claim, offset);
                         return;
@@ -386,6 +398,21 @@ public final class SharePartition {
             delivery = DeliveredRecords.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
         claim.deliver(delivery);
+    }
+
+    private boolean awaitsDownload(long offset) {
+        if (!downloading && partition.log().view().isRemote(offset)) {
+            var download = PartitionReads.whenReadable(partition, offset).toCompletableFuture();
+            downloading = !download.isDone() || download.isCompletedExceptionally();
+            if (downloading) {
+                onWorker(download.handle((nothing, failure) -> failure != null), failed -> {
+                    downloading = false;
+                    downloadFailed = failed;
+                    wakeOldest();
+                });
+            }
+        }
+        return downloading;
     }
 
     private void awaitDisk(ShareFetchClaim claim, long offset) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 
 /** Applies {@code share.auto.offset.reset}. */
 final class StartOffsets {
@@ -25,17 +26,20 @@ final class StartOffsets {
                     rule.equals("earliest") ? view.logStartOffset() : view.highWatermark());
         }
         long nowMs = partition.clock().nowMs();
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    var age = Duration.parse(rule.substring(BY_DURATION.length()));
-                    long sinceMs = age.compareTo(Duration.ofMillis(nowMs)) < 0 ? nowMs - age.toMillis() : 0;
-                    try {
-                        long found = log.offsetForTimestamp(sinceMs).offset();
-                        return found < 0 ? view.highWatermark() : Math.min(found, view.highWatermark());
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                },
-                disks.threads(log.directory()));
+        return CompletableFuture.completedFuture(partition)
+                .thenComposeAsync(
+                        same -> {
+                            var age = Duration.parse(rule.substring(BY_DURATION.length()));
+                            long sinceMs = age.compareTo(Duration.ofMillis(nowMs)) < 0 ? nowMs - age.toMillis() : 0;
+                            try {
+                                return PartitionReads.offsetForTimestamp(partition, sinceMs, 0)
+                                        .thenApply(found -> found.offset() < 0
+                                                ? view.highWatermark()
+                                                : Math.min(found.offset(), view.highWatermark()));
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        },
+                        disks.threads(log.directory()));
     }
 }

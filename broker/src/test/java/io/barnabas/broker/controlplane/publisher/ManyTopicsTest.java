@@ -88,7 +88,7 @@ class ManyTopicsTest {
                     Clock.SYSTEM,
                     Uuid::random);
             committed.replace(image(topics));
-            committed.listen(new PartitionReconciler(1, Uuid.ZERO, partitions, config)::apply);
+            committed.listen(new PartitionReconciler(1, Uuid.ZERO, partitions, config, () -> null)::apply);
             committed.listen(groups::apply);
             committed.listen(cluster::apply);
             committed.listen(new ChangeLogger()::apply);

@@ -46,7 +46,7 @@ class WriteModesTest {
                 "controller.listener.names", "CONTROLLER",
                 "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"));
         try (var world = new HandRunPartitions(logDir)) {
-            new PartitionReconciler(1, Uuid.ZERO, world.partitions(), new NodeConfig(config))
+            new PartitionReconciler(1, Uuid.ZERO, world.partitions(), new NodeConfig(config), () -> null)
                     .apply(MetadataChange.between(MetadataImage.EMPTY, withCopy(state)));
             world.runAll();
             var leadership = world.partitions().find(new TopicPartition("t", 0)).leadership();

@@ -34,6 +34,7 @@ import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.AlterMoveJobRequest;
+import io.barnabas.protocol.message.AlterTierRequest;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BeginQuorumEpochRequest;
 import io.barnabas.protocol.message.CompactionProgressRequest;
@@ -513,6 +514,7 @@ class EnforcedAclsIT {
                 new ForwardToControllerRequest(),
                 new MetadataFeedRequest(),
                 new FullLogDirsRequest().brokerId(UNKNOWN_NODE),
+                new AlterTierRequest().brokerId(UNKNOWN_NODE),
                 new CompactionProgressRequest(),
                 new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE),

@@ -22,6 +22,7 @@ record SchemaJar(String landmark, String javaPackage) {
             new SchemaJar("barnabas/message/RaftMessageRequest.json", "io.barnabas.protocol.message"),
             new SchemaJar("common/metadata/TopicRecord.json", "io.barnabas.protocol.metadata"),
             new SchemaJar("barnabas/metadata/HistoryEraRecord.json", "io.barnabas.protocol.metadata"),
+            new SchemaJar("barnabas/tier/UploadIndexData.json", "io.barnabas.protocol.tier"),
             new SchemaJar("common/message/OffsetCommitKey.json", "io.barnabas.protocol.coordinator"),
             new SchemaJar("common/message/TransactionLogKey.json", "io.barnabas.protocol.coordinator"),
             new SchemaJar("common/message/ShareSnapshotKey.json", "io.barnabas.protocol.coordinator"),

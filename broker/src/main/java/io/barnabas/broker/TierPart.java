@@ -1,0 +1,79 @@
+package io.barnabas.broker;
+
+import java.util.Optional;
+
+import io.barnabas.broker.tier.MissingStore;
+import io.barnabas.broker.tier.StoreProblems;
+import io.barnabas.broker.tier.TierConfig;
+import io.barnabas.broker.tier.TierContext;
+import io.barnabas.broker.tier.TierManager;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.storage.remote.IndexCache;
+import io.barnabas.storage.store.LogStore;
+
+/** The part of a broker that tiers logs. Without a store or a tiered replica, it creates nothing. */
+final class TierPart implements AutoCloseable {
+    private static final long INDEX_HEAP_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+    private final BrokerContext context;
+    private final ReplicasPart replicas;
+    private final LogStore logs;
+    private volatile TierConfig config;
+    private volatile TierManager manager;
+
+    TierPart(BrokerContext context, ReplicasPart replicas, LogStore logs) {
+        this.context = context;
+        this.replicas = replicas;
+        this.logs = logs;
+    }
+
+    /** Empty while this broker has neither a store nor a tiered replica. */
+    Optional<TierManager> existing() {
+        return Optional.ofNullable(manager);
+    }
+
+    synchronized TierManager manager() {
+        if (manager == null) {
+            var environment = context.environment();
+            config = new TierConfig(context.nodeConfig().at(context.image().get()));
+            var tierContext = new TierContext(
+                    context.config().nodeId(),
+                    replicas.cluster().clusterId(),
+                    context.brokerEpoch(),
+                    () -> config,
+                    context.image(),
+                    context.controller(),
+                    replicas.partitions(),
+                    environment.objectStore(context.config()).orElseGet(MissingStore::new),
+                    new IndexCache(INDEX_HEAP_BYTES),
+                    new StoreProblems(environment.clock()),
+                    environment.timer(),
+                    environment.clock(),
+                    environment::newId);
+            manager = new TierManager(tierContext, environment.threads(), logs.directories(), () -> Long.MAX_VALUE);
+            manager.start();
+        }
+        return manager;
+    }
+
+    /** Checks the store, if there is one. */
+    void serve() {
+        if (context.config().value("remote.store.url") != null) {
+            manager();
+        }
+    }
+
+    void apply(MetadataChange change) {
+        if (manager != null) {
+            config = new TierConfig(context.nodeConfig().at(change.after()));
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        if (manager != null) {
+            manager.close();
+        }
+    }
+}

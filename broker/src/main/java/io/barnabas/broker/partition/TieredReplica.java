@@ -1,0 +1,201 @@
+package io.barnabas.broker.partition;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.barnabas.protocol.tier.TierPointer;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.TieredRange;
+import io.barnabas.storage.log.TieredStart;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The role of a {@link Partition} whose topic is tiered. It keeps the local log in line with the committed pointer, and
+ * keeps the replica from leading while its log contradicts the object store. Any thread may call the public methods.
+ */
+public final class TieredReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    private final Partition partition;
+    private final AtomicInteger endedDownloads = new AtomicInteger();
+    private volatile TierState state;
+    private volatile Leadership ordered;
+    private volatile boolean retentionDue;
+    /** The last download whose end wakes the fetches. */
+    private volatile CompletionStage<Void> awaited;
+
+    TieredReplica(Partition partition, TierState state) {
+        this.partition = partition;
+        this.state = state;
+        this.ordered = partition.leadership();
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    public PartitionLog log() {
+        return partition.log();
+    }
+
+    public TierPointer pointer() {
+        return state.pointer();
+    }
+
+    public TierSettings settings() {
+        return state.settings();
+    }
+
+    public RemoteLogs remote() {
+        return state.remote();
+    }
+
+    /** The leadership in the metadata. Unlike that of the partition, it is local while the replica {@link #awaitsStore}. */
+    public Leadership ordered() {
+        return ordered;
+    }
+
+    /** Whether this broker is elected, but must first bring its log in line with the store. */
+    public boolean awaitsStore() {
+        return ordered.local() && !partition.leadership().local();
+    }
+
+    /** Worker only. */
+    void apply(TierState next) {
+        long startBefore = log().view().logStartOffset();
+        retentionDue |= next.pointer().revision() != pointer().revision();
+        // First, so that a reader that finds an offset to be remote also finds the pointer that has it.
+        state = next;
+        var pointer = next.pointer();
+        follow(
+                partition,
+                pointer.exists()
+                        ? new TieredRange(pointer.startOffset(), pointer.endOffset())
+                        : TieredRange.NOTHING_YET);
+        if (partition.leadership().local()) {
+            takeLogStart();
+        }
+        if (log().view().logStartOffset() != startBefore) {
+            partition.logStartMoved();
+        }
+    }
+
+    static void follow(Partition partition, TieredRange range) {
+        try {
+            new TieredStart(partition.log()).follow(range);
+        } catch (StorageException e) {
+            LOG.debug("The log of {} cannot follow its pointer", partition, e);
+        }
+    }
+
+    /** Followers learn the log start from their leader. */
+    private void takeLogStart() {
+        try {
+            log().advanceLogStart(pointer().startOffset());
+        } catch (StorageException e) {
+            LOG.debug("The log start offset of {} cannot be raised", partition, e);
+        }
+    }
+
+    /** Worker only. Returns the leadership that the partition may take. */
+    Leadership admit(Leadership next) {
+        var now = partition.leadership();
+        boolean isElected = next.local() && !(now.local() && now.epoch() == next.epoch());
+        boolean waits = isElected && !new StoreAgreement(log(), pointer()).mayLead(next.mode());
+        if (isElected && !waits) {
+            // All uploaded records were committed, also if this replica has not heard of that.
+            log().advanceHighWatermark(pointer().endOffset());
+            takeLogStart();
+        }
+        ordered = next;
+        return waits ? next.withoutLeader() : next;
+    }
+
+    /** Whether a follower should start at the tiered end, although its leader would send it the next records. */
+    public boolean skipsUploaded() {
+        var view = log().view();
+        return view.logEndOffset() < pointer().endOffset()
+                && view.logEndOffset() == view.localStartOffset()
+                && pointer().hasRecords()
+                && !log().config().compact()
+                && remote().skipsUploaded();
+    }
+
+    /** The offset up to which {@code local.retention.*} would delete segments, if all were uploaded. */
+    public long localRetentionEnd(long nowMs) throws StorageException {
+        var settings = settings();
+        boolean applies = !log().config().compact() && !settings.copyDisabled();
+        return log().deletableUpTo(applies, settings.localRetentionMs(), settings.localRetentionBytes(), nowMs);
+    }
+
+    /** Whether the disk is so full that uploaded segments go before their time. */
+    public boolean isShortOfSpace() {
+        return log().directory().reserve().isShort() && !log().config().compact();
+    }
+
+    long deletableUpTo(long nowMs) throws StorageException {
+        return deletableOf(isShortOfSpace() ? log().view().highWatermark() : localRetentionEnd(nowMs));
+    }
+
+    /** Only what the store has may go, and what lies below the log start. */
+    long deletableOf(long offset) {
+        var pointer = pointer();
+        boolean keepsAll = pointer.outdated() || log().config().compact();
+        return Math.min(offset, Math.max(log().view().localStartOffset(), keepsAll ? 0 : pointer.endOffset()));
+    }
+
+    /** Whether local retention should not wait for its regular check. It is true once for each new pointer. */
+    boolean takeRetentionDue() {
+        boolean due = retentionDue;
+        if (due) {
+            retentionDue = false;
+        }
+        return due || isShortOfSpace();
+    }
+
+    /** Whether the active segment keeps uploaded records on a disk that needs the space. */
+    boolean shouldRoll() {
+        var view = log().view();
+        return isShortOfSpace()
+                && view.segmentCount() == 1
+                && view.active().baseOffset() < deletableOf(view.highWatermark());
+    }
+
+    /** Downloads the records at an offset, and wakes the fetches of the partition when that has ended. */
+    void download(long offset) {
+        var download = remote().whenReadable(this, offset);
+        if (awaited != download || download.toCompletableFuture().isDone()) {
+            awaited = download;
+            download.whenComplete((nothing, failure) -> {
+                endedDownloads.incrementAndGet();
+                partition
+                        .worker()
+                        .execute(() -> partition.waiters().advanced(0, Waiters.ANY_NUMBER, Waiters.ANY_NUMBER));
+            });
+        }
+    }
+
+    /** Changes before the fetches are woken. So a fetch that began to wait too late can see that. */
+    public int endedDownloads() {
+        return endedDownloads.get();
+    }
+
+    /** Changes the log on its worker, while nothing is staged. The change may wait for the disk. */
+    public <T> CompletableFuture<T> changeLog(Callable<T> change) {
+        var done = new CompletableFuture<T>();
+        partition.worker().execute(() -> partition.worker().runLast(() -> {
+            try {
+                T result = change.call();
+                partition.waiters().changed();
+                done.complete(result);
+            } catch (Exception | Error e) {
+                done.completeExceptionally(e);
+            }
+        }));
+        return done;
+    }
+}

@@ -1,0 +1,171 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.barnabas.broker.partition.TieredReplica;
+import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.file.Throttle;
+import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.ReadIsolation;
+import io.barnabas.storage.log.ReadResult;
+import io.barnabas.storage.log.TimestampOffset;
+import io.barnabas.storage.remote.PartCache;
+import io.barnabas.storage.remote.UploadedLog;
+import io.barnabas.storage.remote.UploadedPart;
+
+/** Reads and searches uploaded records for clients, within the fetch quota. {@code RemoteLogs} describes the methods. */
+final class RemoteReader {
+    private static final int MAX_SEARCHES = 10_000;
+
+    private final TierContext context;
+    private final PartCache cache;
+    private final StoreThreads searchers;
+    private final Throttle quota;
+    private final AtomicInteger searches = new AtomicInteger();
+    /** Completes when the quota allows reads again. */
+    private volatile CompletableFuture<Void> throttled = CompletableFuture.completedFuture(null);
+
+    RemoteReader(TierContext context, List<LogDirectory> directories, StoreThreads readers, StoreThreads searchers) {
+        this.context = context;
+        this.searchers = searchers;
+        var config = context.config().get();
+        quota = new Throttle(context.clock()::nanoTime);
+        cache = new PartCache(config.cacheBytes(), config.readerThreads(), directories, readers, context.clock());
+    }
+
+    PartCache cache() {
+        return cache;
+    }
+
+    long afterGap(TieredReplica replica, long offset) {
+        return cache.afterGap(uploaded(replica), offset);
+    }
+
+    private UploadedLog uploaded(TieredReplica replica) {
+        return context.uploaded(replica.pointer());
+    }
+
+    ReadResult read(
+            TieredReplica replica,
+            LogView view,
+            long offset,
+            int maxBytes,
+            ReadIsolation isolation,
+            boolean atLeastOneBatch)
+            throws IOException {
+        if (!throttled.isDone()) {
+            return new ReadResult(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, RecordBytes.EMPTY, null, view);
+        }
+        var read = cache.read(uploaded(replica), view, offset, maxBytes, isolation, atLeastOneBatch);
+        if (read.records().sizeBytes() > 0) {
+            count(read.records().sizeBytes());
+        }
+        return read;
+    }
+
+    private void count(int bytes) {
+        double limit = (double) context.config().get().fetchBytesPerSecond();
+        long pauseMs = TimeUnit.NANOSECONDS.toMillis(quota.take(bytes, limit));
+        if (pauseMs > 0) {
+            throttled = context.after(pauseMs);
+        }
+    }
+
+    CompletionStage<Void> whenReadable(TieredReplica replica, long offset) {
+        var pause = throttled;
+        return pause.isDone() ? download(replica, offset) : pause;
+    }
+
+    private CompletionStage<Void> download(TieredReplica replica, long offset) {
+        return cache.whenHere(uploaded(replica), offset, failure -> noteRead(replica, offset, failure));
+    }
+
+    private void noteRead(TieredReplica replica, long offset, Throwable failure) {
+        // Records that were deleted meanwhile may be missing.
+        if (failure == null || replica.log().view().isRemote(offset)) {
+            context.problems().note(StoreWork.READ, replica.partition(), failure);
+        }
+    }
+
+    CompletionStage<TimestampOffset> firstRecord(
+            TieredReplica replica, long timestampMs, long endOffset, long timeoutMs) {
+        var pointer = replica.pointer();
+        if (pointer.endOffset() >= endOffset && pointer.maxTimestampMs() < timestampMs) {
+            return CompletableFuture.completedFuture(TimestampOffset.NONE);
+        }
+        var found = new CompletableFuture<TimestampOffset>();
+        var deadline = context.timer()
+                .schedule(
+                        timeoutMs > 0 ? timeoutMs : context.config().get().searchTimeoutMs(),
+                        () -> found.completeExceptionally(new TimeoutException("The object store has not answered")));
+        new TimestampSearch(replica, timestampMs, endOffset, found).from(pointer.startOffset());
+        return found.whenComplete((result, failure) -> deadline.cancel());
+    }
+
+    CompletionStage<Long> timestampAt(TieredReplica replica, long offset) {
+        return search(() -> uploaded(replica).partAt(offset)).thenApply(UploadedPart::firstTimestampMs);
+    }
+
+    private <T> CompletableFuture<T> search(Callable<T> step) {
+        if (searches.incrementAndGet() > MAX_SEARCHES) {
+            searches.decrementAndGet();
+            return CompletableFuture.failedFuture(
+                    new IOException(MAX_SEARCHES + " searches wait for the store already"));
+        }
+        return searchers.call(step).whenComplete((result, failure) -> searches.decrementAndGet());
+    }
+
+    /** Goes from part to part. Each step takes the newest pointer, and none follows once the caller has its answer. */
+    private final class TimestampSearch {
+        private final TieredReplica replica;
+        private final long timestampMs;
+        private final long endOffset;
+        private final CompletableFuture<TimestampOffset> found;
+
+        TimestampSearch(
+                TieredReplica replica, long timestampMs, long endOffset, CompletableFuture<TimestampOffset> found) {
+            this.replica = replica;
+            this.timestampMs = timestampMs;
+            this.endOffset = endOffset;
+            this.found = found;
+        }
+
+        void from(long offset) {
+            var unused = search(() -> found.isDone() ? null : step(offset)).exceptionally(this::fail);
+        }
+
+        private Void step(long offset) throws IOException {
+            var uploaded = uploaded(replica);
+            var part = uploaded.firstPart(offset, timestampMs).orElse(null);
+            if (part == null || part.firstOffset() >= endOffset) {
+                found.complete(TimestampOffset.NONE);
+                return null;
+            }
+            long from = Math.max(Math.max(offset, uploaded.pointer().startOffset()), part.firstOffset());
+            var inPart = cache.firstRecord(uploaded, timestampMs, from);
+            if (inPart.isEmpty()) {
+                download(replica, from).thenRun(() -> from(from)).exceptionally(this::fail);
+            } else if (inPart.get().offset() < 0) {
+                from(part.endOffset());
+            } else {
+                found.complete(inPart.get());
+            }
+            return null;
+        }
+
+        private Void fail(Throwable failure) {
+            found.completeExceptionally(failure);
+            return null;
+        }
+    }
+}

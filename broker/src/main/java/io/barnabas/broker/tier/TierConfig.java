@@ -1,0 +1,78 @@
+package io.barnabas.broker.tier;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
+
+/** The broker's keys for tiered storage. Some may change at run time. */
+public record TierConfig(BrokerConfig config) {
+    private static final long MAX_TICK_MS = 1_000;
+
+    /** Empty if this broker has no store. */
+    public String url() {
+        var url = (String) config.value("remote.store.url");
+        return url == null ? "" : url.trim();
+    }
+
+    /** How often the leaders look for records to upload. */
+    long tickMs() {
+        return Math.min(MAX_TICK_MS, retentionCheckMs());
+    }
+
+    long retentionCheckMs() {
+        return config.longValue("remote.log.manager.task.interval.ms");
+    }
+
+    ExponentialBackoff backoff() {
+        long longestMs = config.longValue("remote.log.manager.task.retry.backoff.max.ms");
+        return new ExponentialBackoff(
+                Math.min(longestMs, config.longValue("remote.log.manager.task.retry.backoff.ms")), longestMs);
+    }
+
+    long uploadIntervalMs() {
+        return config.longValue("remote.upload.interval.ms");
+    }
+
+    long sweepDelayMs() {
+        return config.longValue("remote.sweep.delay.ms");
+    }
+
+    public long deleteDelayMs() {
+        return config.longValue("remote.delete.delay.ms");
+    }
+
+    long cacheBytes() {
+        return config.longValue("remote.store.cache.bytes");
+    }
+
+    long copyBytesPerSecond() {
+        return config.longValue("remote.log.manager.copy.max.bytes.per.second");
+    }
+
+    long fetchBytesPerSecond() {
+        return config.longValue("remote.log.manager.fetch.max.bytes.per.second");
+    }
+
+    long searchTimeoutMs() {
+        return config.longValue("remote.list.offsets.request.timeout.ms");
+    }
+
+    boolean skipsUploaded() {
+        return config.booleanValue("follower.fetch.last.tiered.offset.enable");
+    }
+
+    int copierThreads() {
+        return config.intValue("remote.log.manager.copier.thread.pool.size");
+    }
+
+    int expirationThreads() {
+        return config.intValue("remote.log.manager.expiration.thread.pool.size");
+    }
+
+    int followerThreads() {
+        return config.intValue("remote.log.manager.follower.thread.pool.size");
+    }
+
+    int readerThreads() {
+        return config.intValue("remote.log.reader.threads");
+    }
+}

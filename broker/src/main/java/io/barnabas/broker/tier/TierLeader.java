@@ -1,0 +1,261 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.barnabas.broker.partition.TieredReplica;
+import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.tier.TierPointer;
+
+/**
+ * What the leader of a tiered partition does during one leader epoch. {@link #tick} begins each job that is due. The jobs
+ * run side by side, so that one that waits for the store delays no other. Thread-safe.
+ */
+public final class TierLeader {
+    private final TierContext context;
+    private final LeaderServices services;
+    private final TieredReplica replica;
+    private final LeaderPointer pointer;
+    private final Uploader uploader;
+    private final UploadSchedule schedule;
+    private final UploadRetention retention;
+    private final UploadSweeper sweeper;
+
+    private final RetriedJob takeover;
+    private final RetriedJob starts;
+    private final RetriedJob uploads;
+    private final RetriedJob expiry;
+    private final RetriedJob restore;
+
+    private final AtomicLong wantedStart = new AtomicLong();
+    private volatile long nextRetentionMs = Long.MIN_VALUE;
+    private volatile long restoredOffset;
+    private volatile long restoredBytes;
+
+    TierLeader(TierContext context, LeaderServices services, TieredReplica replica) {
+        this.context = context;
+        this.services = services;
+        this.replica = replica;
+        pointer = new LeaderPointer(replica, services.commits());
+        uploader = new Uploader(context, pointer, services.copiers(), services.mark(), services.copyQuota());
+        schedule = new UploadSchedule(context, replica);
+        retention = new UploadRetention(context, pointer, services.expirers());
+        sweeper = new UploadSweeper(context, pointer, uploader, services.backedUpIndex());
+        var partition = replica.partition();
+        takeover = new RetriedJob(context, StoreWork.RESTART, partition);
+        starts = new RetriedJob(context, StoreWork.COMMIT, partition);
+        uploads = new RetriedJob(context, StoreWork.UPLOAD, partition);
+        expiry = new RetriedJob(context, StoreWork.DELETE, partition);
+        restore = new RetriedJob(context, StoreWork.RESTORE, partition);
+    }
+
+    public TieredReplica replica() {
+        return replica;
+    }
+
+    /** While the pointer {@link TierPointer#isRestoring}: how many bytes this leader knows to be in its own folder. */
+    public long restoredBytes() {
+        return restoredBytes;
+    }
+
+    /**
+     * Uploads the records that the log has now, for a backup. Completes when the committed pointer has them: with false at
+     * once if the topic's configs delay or forbid that. It fails if the leadership ends. A caller that stops waiting need
+     * not cancel it.
+     */
+    public CompletionStage<Boolean> uploadAll() {
+        var done = schedule.cut();
+        if (!pointer.isCurrent()) {
+            schedule.close();
+        }
+        soon();
+        return done;
+    }
+
+    boolean isCurrent() {
+        return pointer.isCurrent();
+    }
+
+    /** Called on the worker, when the replica has another pointer or other configs. */
+    void follow() {
+        pointer.follow();
+    }
+
+    void raiseLogStart(long offset) {
+        if (wantedStart.getAndAccumulate(offset, Math::max) < offset) {
+            soon();
+        }
+    }
+
+    void soon() {
+        services.ticker().execute(this::tick);
+    }
+
+    /** On the ticker's thread, which may wait for a disk but not for the store. */
+    void tick() {
+        if (!pointer.isCurrent()) {
+            return;
+        }
+        var now = pointer.get();
+        if (replica.awaitsStore()) {
+            takeover.begin(() -> services.restarters().inTurn(this::takeOver), () -> {});
+        } else if (!now.exists()) {
+            begin();
+        } else if (!now.outdated()) {
+            takeover.idle();
+            commitStart(now);
+            upload();
+            expire();
+            if (now.isRestoring()) {
+                restore.begin(this::copyNextRestored, this::soon);
+            } else {
+                restore.idle();
+            }
+        }
+    }
+
+    private CompletableFuture<Void> takeOver() {
+        var now = pointer.get();
+        var recovered = !now.outdated()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : services.restarters()
+                        .call(() -> {
+                            services.mark().verify();
+                            return PointerSearch.find(context.uploaded(now));
+                        })
+                        .thenCompose(found -> pointer.change(latest -> latest.equals(now) ? found : null));
+        return recovered
+                .thenCompose(
+                        done -> new LogRestart(context, replica, services.restarters(), this::awaitsStore).ofLeader())
+                .thenCompose(done -> context.partitions().leadIfReady(replica));
+    }
+
+    private boolean awaitsStore() {
+        return pointer.isCurrent() && replica.awaitsStore();
+    }
+
+    private void begin() {
+        var layout = services.mark().layout();
+        if (layout.isEmpty()) {
+            services.mark().need();
+            return;
+        }
+        var id = PartitionId.of(replica.partition().id());
+        starts.begin(
+                () -> pointer.change(now -> now.exists()
+                        ? null
+                        : TierPointer.first(
+                                layout.get().partition(id, context.ids().get()),
+                                replica.log().view().localStartOffset())),
+                () -> {});
+    }
+
+    private void commitStart(TierPointer now) {
+        long localStart = replica.log().view().localStartOffset();
+        // This replica deleted records by the rules for a topic without tiering, before it knew the pointer.
+        long start = Math.max(wantedStart.get(), localStart > now.endOffset() ? localStart : 0);
+        if (start > now.startOffset()) {
+            starts.begin(
+                    () -> pointer.change(latest ->
+                            start > latest.startOffset() && !latest.outdated() ? latest.startingAt(start) : null),
+                    this::soon);
+        }
+    }
+
+    private void upload() {
+        schedule.completeCuts();
+        if (!uploads.mayBegin() || services.mark().layout().isEmpty()) {
+            return;
+        }
+        long limit = schedule.dueLimit();
+        if (limit >= 0) {
+            uploads.begin(
+                    () -> noteFailure(uploader.extend(limit).thenAccept(any -> schedule.uploaded(limit, any))),
+                    this::soon);
+        } else if (schedule.isRewriteDue()) {
+            uploads.begin(() -> noteFailure(rewrite()), this::soon);
+        } else {
+            uploads.idle();
+        }
+    }
+
+    private CompletableFuture<Void> rewrite() {
+        long cleanedOffset = replica.log().cleanedOffset();
+        return uploader.rewrite().thenRun(() -> {
+            schedule.uploadedAnew(cleanedOffset);
+            retention.uploadedAnew();
+            sweeper.uploadedAnew();
+        });
+    }
+
+    private CompletableFuture<Void> noteFailure(CompletableFuture<Void> upload) {
+        return upload.whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                sweeper.uploadFailed();
+            }
+        });
+    }
+
+    private void expire() {
+        boolean sweeps = sweeper.isDue();
+        if (sweeps || retention.hasOldTotals() || context.clock().steadyMs() >= nextRetentionMs) {
+            expiry.begin(
+                    () -> applyRetention()
+                            .thenCompose(done -> services.expirers().call(this::sweepIfDue)),
+                    () -> nextRetentionMs =
+                            context.clock().steadyMs() + context.config().get().retentionCheckMs());
+        }
+    }
+
+    private CompletableFuture<Void> applyRetention() {
+        var threads = services.expirers();
+        return threads.call(() -> {
+                    pointer.ensureCurrent();
+                    schedule.uploadForRetention(
+                            replica.localRetentionEnd(context.clock().nowMs()));
+                    return retention.localStart();
+                })
+                .thenAccept(this::raiseLogStart)
+                .thenCompose(done -> retention.correctTotals())
+                .thenCompose(done -> threads.call(retention::uploadedStart))
+                .thenAccept(this::raiseLogStart);
+    }
+
+    private Void sweepIfDue() throws IOException {
+        if (sweeper.isDue()) {
+            sweeper.sweep();
+        }
+        return null;
+    }
+
+    /** Oldest first, because the cluster of the source may be deleting in that order. */
+    private CompletableFuture<Void> copyNextRestored() {
+        var uploaded = context.uploaded(pointer.get());
+        return services.expirers()
+                .call(() -> {
+                    pointer.ensureCurrent();
+                    var next = uploaded.uploadAt(restoredOffset).filter(upload -> uploaded.isOfSource(upload.name()));
+                    if (next.isEmpty()) {
+                        services.mark().verify();
+                        return true;
+                    }
+                    uploaded.copyFromSource(next.get().name());
+                    restoredOffset = next.get().endOffset();
+                    restoredBytes += next.get().sizeBytes();
+                    return false;
+                })
+                .thenCompose(isComplete -> isComplete
+                        ? pointer.change(now -> now.isRestoring() && !now.outdated() ? now.restored() : null)
+                        : CompletableFuture.<Void>completedFuture(null));
+    }
+
+    void close() {
+        List.of(takeover, starts, uploads, expiry, restore).forEach(RetriedJob::close);
+        pointer.close();
+        schedule.close();
+    }
+}

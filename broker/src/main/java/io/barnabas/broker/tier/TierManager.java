@@ -1,0 +1,196 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+import io.barnabas.broker.partition.RemoteLogs;
+import io.barnabas.broker.partition.TieredReplica;
+import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.file.Throttle;
+import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.ReadIsolation;
+import io.barnabas.storage.log.ReadResult;
+import io.barnabas.storage.log.TimestampOffset;
+import io.barnabas.storage.remote.PartCache;
+import io.barnabas.storage.runtime.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The tiered storage of one broker: a {@link TierLeader} for each partition that it leads, and the reads of all. */
+public final class TierManager implements RemoteLogs, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TierManager.class);
+    /** Until the cluster has its folder, so that the first upload does not wait for three regular ticks. */
+    private static final long FIRST_TICK_MS = 50;
+
+    private final TierContext context;
+    private final LeaderServices services;
+    private final RemoteReader reader;
+    private final RetiredFolders retired;
+    private final List<StoreThreads> allThreads;
+    private final ConcurrentMap<TopicPartition, TierLeader> leaders = new ConcurrentHashMap<>();
+    private long tickMs = FIRST_TICK_MS;
+
+    /** @param backedUpIndex the index of the metadata up to which no backup needs older pointers */
+    public TierManager(
+            TierContext context, Threads threads, List<LogDirectory> directories, LongSupplier backedUpIndex) {
+        this.context = context;
+        var config = context.config().get();
+        var ticker = new StoreThreads(threads, "tier", 1);
+        var checker = new StoreThreads(threads, "tier-check", 1);
+        var copiers = new StoreThreads(threads, "tier-upload", config.copierThreads());
+        var expirers = new StoreThreads(threads, "tier-expire", config.expirationThreads());
+        var restarters = new StoreThreads(threads, "tier-restart", config.followerThreads());
+        var readers = new StoreThreads(threads, "tier-read", config.readerThreads());
+        var searchers = new StoreThreads(threads, "tier-search", config.readerThreads());
+        allThreads = List.of(ticker, checker, copiers, expirers, restarters, readers, searchers);
+        var mark = new ClusterMark(context, checker);
+        services = new LeaderServices(
+                ticker,
+                copiers,
+                expirers,
+                restarters,
+                new PointerCommits(context),
+                mark,
+                new Throttle(context.clock()::nanoTime),
+                backedUpIndex);
+        reader = new RemoteReader(context, directories, readers, searchers);
+        retired = new RetiredFolders(context, mark, expirers);
+    }
+
+    /** Begins to check the store, and to upload. */
+    public void start() {
+        services.ticker().execute(() -> {
+            try {
+                reader.cache().deleteLeftovers();
+            } catch (IOException e) {
+                LOG.warn("Cannot delete the records that were downloaded before this start: {}", e.getMessage());
+            }
+            tick();
+        });
+    }
+
+    private void tick() {
+        try {
+            services.mark().tick();
+            retired.tick();
+            reader.cache().tick();
+            leaders.values().forEach(TierLeader::tick);
+        } catch (RuntimeException | Error e) {
+            LOG.error("Tiered storage failed unexpectedly, and goes on", e);
+        }
+        long regularMs = context.config().get().tickMs();
+        tickMs = services.mark().layout().isPresent() ? regularMs : Math.min(regularMs, tickMs + FIRST_TICK_MS);
+        context.timer().schedule(tickMs, () -> services.ticker().execute(this::tick));
+    }
+
+    public TierContext context() {
+        return context;
+    }
+
+    public ClusterMark mark() {
+        return services.mark();
+    }
+
+    public PartCache cache() {
+        return reader.cache();
+    }
+
+    public Collection<TierLeader> leaders() {
+        return leaders.values();
+    }
+
+    /** Empty unless this broker is the elected leader of this tiered partition. */
+    public Optional<TierLeader> leader(TopicPartition partition) {
+        return Optional.ofNullable(leaders.get(partition));
+    }
+
+    @Override
+    public void follow(TieredReplica replica) {
+        var name = replica.partition().name();
+        var leader = leaders.get(name);
+        if (leader != null && leader.isCurrent()) {
+            leader.follow();
+            return;
+        }
+        if (leader != null) {
+            leaders.remove(name);
+            leader.close();
+        }
+        if (replica.ordered().local() && replica.partition().tier() == replica) {
+            var next = new TierLeader(context, services, replica);
+            leaders.put(name, next);
+            next.soon();
+        }
+    }
+
+    @Override
+    public void raiseLogStart(TieredReplica replica, long offset) {
+        leader(replica.partition().name()).ifPresent(leader -> leader.raiseLogStart(offset));
+    }
+
+    @Override
+    public boolean skipsUploaded() {
+        return context.config().get().skipsUploaded();
+    }
+
+    @Override
+    public CompletionStage<Void> restartFollower(TieredReplica replica, BooleanSupplier isWanted) {
+        var threads = services.restarters();
+        return threads.inTurn(() -> new LogRestart(context, replica, threads, isWanted).ofFollower())
+                .whenComplete((nothing, failure) -> context.problems()
+                        .note(StoreWork.FOLLOW, replica.partition(), isWanted.getAsBoolean() ? failure : null));
+    }
+
+    @Override
+    public long afterGap(TieredReplica replica, long offset) {
+        return reader.afterGap(replica, offset);
+    }
+
+    @Override
+    public ReadResult read(
+            TieredReplica replica,
+            LogView view,
+            long offset,
+            int maxBytes,
+            ReadIsolation isolation,
+            boolean atLeastOneBatch)
+            throws IOException {
+        return reader.read(replica, view, offset, maxBytes, isolation, atLeastOneBatch);
+    }
+
+    @Override
+    public CompletionStage<Void> whenReadable(TieredReplica replica, long offset) {
+        return reader.whenReadable(replica, offset);
+    }
+
+    @Override
+    public CompletionStage<TimestampOffset> firstRecord(
+            TieredReplica replica, long timestampMs, long endOffset, long timeoutMs) {
+        return reader.firstRecord(replica, timestampMs, endOffset, timeoutMs);
+    }
+
+    @Override
+    public CompletionStage<Long> timestampAt(TieredReplica replica, long offset) {
+        return reader.timestampAt(replica, offset);
+    }
+
+    /** An upload that is under way is given up. The next leader repeats it. */
+    @Override
+    public void close() throws InterruptedException {
+        allThreads.forEach(StoreThreads::stop);
+        leaders.values().forEach(TierLeader::close);
+        context.store().close();
+        for (var threads : allThreads) {
+            threads.close();
+        }
+    }
+}

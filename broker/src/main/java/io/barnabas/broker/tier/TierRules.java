@@ -1,0 +1,83 @@
+package io.barnabas.broker.tier;
+
+import io.barnabas.broker.partition.TierSettings;
+import io.barnabas.storage.remote.UploadSummary;
+import io.barnabas.storage.remote.UploadWriter;
+
+/** Decides what to upload and what to give up, without I/O. */
+final class TierRules {
+    /** A smaller compacted log is not worth the requests of a new upload. */
+    private static final long MIN_REWRITTEN_BYTES = 1 << 20;
+
+    private TierRules() {}
+
+    /**
+     * The records from the tiered end on. Precondition: some of them are below the last stable offset.
+     *
+     * @param hasStableSegment whether their first segment is rolled, and wholly below the last stable offset
+     * @param segmentAgeMs since the largest timestamp of that segment; needed only with a copy lag
+     * @param bytesAfterSegment the size of the later segments
+     * @param stableBytes the size of the records below the last stable offset
+     * @param waitedMs since the first of them was seen
+     * @param isUrgent whether local retention or a full disk waits for their upload
+     * @param isAwaited whether a backup does
+     */
+    record PendingRecords(
+            boolean hasStableSegment,
+            long segmentAgeMs,
+            long bytesAfterSegment,
+            long stableBytes,
+            long waitedMs,
+            boolean isUrgent,
+            boolean isAwaited) {}
+
+    static boolean isUploadDue(TierSettings settings, PendingRecords pending, long uploadIntervalMs) {
+        if (settings.copyDisabled()) {
+            return false;
+        }
+        if (pending.isUrgent) {
+            return true;
+        }
+        if (settings.delaysUploads()) {
+            return pending.hasStableSegment
+                    && (reaches(pending.segmentAgeMs, settings.copyLagMs())
+                            || reaches(pending.bytesAfterSegment, settings.copyLagBytes()));
+        }
+        return pending.hasStableSegment
+                || pending.isAwaited
+                || pending.stableBytes >= UploadWriter.MAX_BYTES
+                || pending.waitedMs >= uploadIntervalMs;
+    }
+
+    private static boolean reaches(long value, long limit) {
+        return limit > 0 && value >= limit;
+    }
+
+    /**
+     * Total retention at one moment. As in Kafka, time and size each remove the oldest uploads, and only whole ones.
+     *
+     * @param sizeBytes of the uploads and the local records after them
+     */
+    record TotalRetention(long retentionMs, long retentionBytes, long sizeBytes, long nowMs) {
+        boolean keepsByTime(UploadSummary upload) {
+            return retentionMs < 0 || nowMs - upload.retainedFromMs() <= retentionMs;
+        }
+
+        boolean keepsBySize(UploadSummary upload, UploadSummary oldest) {
+            return retentionBytes < 0 || upload.bytesAfter() - oldest.bytesBefore() > sizeBytes - retentionBytes;
+        }
+    }
+
+    /**
+     * Whether a compacted log is uploaded anew, because the store has much that compaction has removed.
+     *
+     * @param localBytes of the local log below the tiered end
+     * @param uploadedAgoMs since this leader has begun, or has last uploaded it anew
+     * @param wasCompacted whether compaction has made progress since then
+     */
+    static boolean isRewriteDue(
+            long uploadedBytes, long localBytes, long uploadedAgoMs, boolean wasCompacted, long maxCompactionLagMs) {
+        boolean isLarge = uploadedBytes >= MIN_REWRITTEN_BYTES && uploadedBytes / 2 >= localBytes;
+        return wasCompacted && (isLarge || uploadedAgoMs >= maxCompactionLagMs);
+    }
+}

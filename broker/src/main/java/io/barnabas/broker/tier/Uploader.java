@@ -1,0 +1,166 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.protocol.tier.StoreLayout;
+import io.barnabas.protocol.tier.TierPointer;
+import io.barnabas.storage.file.Throttle;
+import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.remote.LogChangedException;
+import io.barnabas.storage.remote.UploadIndex;
+import io.barnabas.storage.remote.UploadName;
+import io.barnabas.storage.remote.UploadWriter;
+
+/** Makes the uploads of one leader, and commits them. One job at a time. */
+final class Uploader {
+    private final TierContext context;
+    private final LeaderPointer pointer;
+    private final StoreThreads threads;
+    private final ClusterMark mark;
+    private final Throttle quota;
+
+    /** Of the next upload. */
+    private long sequence;
+
+    private volatile long openSequence;
+
+    Uploader(TierContext context, LeaderPointer pointer, StoreThreads threads, ClusterMark mark, Throttle quota) {
+        this.context = context;
+        this.pointer = pointer;
+        this.threads = threads;
+        this.mark = mark;
+        this.quota = quota;
+    }
+
+    /** While the leadership is current: an upload with a lower number is in the pointer already, or never will be. */
+    long openSequence() {
+        return openSequence;
+    }
+
+    /** Uploads the next records. The result is false if there were none below the limit, but only a gap. */
+    CompletableFuture<Boolean> extend(long limitOffset) {
+        return threads.inTurn(() -> {
+                    var base = pointer.get();
+                    var log = pointer.replica().log();
+                    return write(log, base, limitOffset)
+                            .thenCompose(writer -> writer.isEmpty()
+                                    ? CompletableFuture.completedFuture(false)
+                                    : threads.call(() -> verified(writer.finish(
+                                                    context.clock().nowMs())))
+                                            .thenCompose(index -> pointer.change(
+                                                    now -> isSameEnd(base, now) ? extended(now, index) : null))
+                                            .thenApply(done -> true));
+                })
+                .whenComplete((any, failure) -> openSequence = sequence);
+    }
+
+    private static boolean isSameEnd(TierPointer base, TierPointer now) {
+        return !now.outdated()
+                && now.endOffset() == base.endOffset()
+                && now.lastUpload().equals(base.lastUpload());
+    }
+
+    private static TierPointer extended(TierPointer before, UploadIndex index) {
+        var upload = index.summary();
+        return before.endingWith(
+                upload.name(),
+                upload.endOffset(),
+                index.lastEpoch(),
+                before.sizeBytes() + upload.sizeBytes(),
+                Math.max(before.maxTimestampMs(), upload.maxTimestampMs()));
+    }
+
+    /** A directory that is not mounted any more takes uploads too. */
+    private UploadIndex verified(UploadIndex index) throws IOException {
+        mark.verify();
+        return index;
+    }
+
+    private CompletableFuture<UploadWriter> write(PartitionLog log, TierPointer base, long limitOffset) {
+        return threads.call(() -> {
+                    pointer.ensureCurrent();
+                    var random = StoreLayout.suffix(context.ids().get());
+                    var name = new UploadName(base.endOffset(), pointer.leaderEpoch(), sequence++, random);
+                    return new UploadWriter(
+                            log,
+                            context.uploaded(base),
+                            name,
+                            limitOffset,
+                            context.clock().nowMs());
+                })
+                .thenCompose(this::writeParts);
+    }
+
+    private CompletableFuture<UploadWriter> writeParts(UploadWriter writer) {
+        return threads.call(() -> {
+                    pointer.ensureCurrent();
+                    return writer.writePart();
+                })
+                .thenCompose(bytes -> bytes == 0
+                        ? CompletableFuture.completedFuture(writer)
+                        : context.after(pauseMs(bytes)).thenCompose(due -> writeParts(writer)));
+    }
+
+    private long pauseMs(int bytes) {
+        return TimeUnit.NANOSECONDS.toMillis(
+                quota.take(bytes, (double) context.config().get().copyBytesPerSecond()));
+    }
+
+    /** Uploads a compacted log anew, up to the tiered end, and replaces all its uploads at once. */
+    CompletableFuture<Void> rewrite() {
+        var log = pointer.replica().log();
+        return threads.inTurn(() -> {
+                    var old = pointer.get();
+                    log.pauseCompaction(true);
+                    var view = log.view();
+                    var empty = TierPointer.first(old.folder(), old.startOffset());
+                    return rewriteFrom(log, empty, old)
+                            .thenCompose(anew -> !anew.hasRecords()
+                                    ? CompletableFuture.<Void>completedFuture(null)
+                                    : pointer.change(now -> isSameEnd(old, now) && isUncompactedSince(view, log)
+                                            ? now.endingWith(
+                                                    anew.lastUpload(),
+                                                    now.endOffset(),
+                                                    now.lastEpoch(),
+                                                    anew.sizeBytes(),
+                                                    anew.maxTimestampMs())
+                                            : null));
+                })
+                .whenComplete((nothing, failure) -> {
+                    log.pauseCompaction(false);
+                    openSequence = sequence;
+                });
+    }
+
+    /** A compaction that was under way may have removed a tombstone after its record was uploaded. */
+    private static boolean isUncompactedSince(LogView before, PartitionLog log) {
+        return !log.isGone() && Collections.indexOfSubList(log.view().segments(), before.segments()) == 0;
+    }
+
+    private CompletableFuture<TierPointer> rewriteFrom(PartitionLog log, TierPointer done, TierPointer old) {
+        return write(log, done, old.endOffset())
+                .thenCompose(writer -> writer.isEmpty()
+                        ? nothingLeft(done)
+                        : threads.call(() -> extended(done, finishRewritten(writer, old)))
+                                .thenCompose(next -> next.endOffset() < old.endOffset()
+                                        ? rewriteFrom(log, next, old)
+                                        : CompletableFuture.completedFuture(next)));
+    }
+
+    private static CompletableFuture<TierPointer> nothingLeft(TierPointer done) {
+        return done.hasRecords()
+                ? CompletableFuture.failedFuture(new LogChangedException("The log was compacted meanwhile"))
+                : CompletableFuture.completedFuture(done);
+    }
+
+    private UploadIndex finishRewritten(UploadWriter writer, TierPointer old) throws IOException {
+        long nowMs = context.clock().nowMs();
+        return writer.hasMoreBelow(old.endOffset())
+                ? writer.finish(nowMs)
+                : verified(writer.finishLike(context.uploaded(old), nowMs));
+    }
+}

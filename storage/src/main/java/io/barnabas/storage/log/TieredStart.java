@@ -1,0 +1,58 @@
+package io.barnabas.storage.log;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.barnabas.storage.epoch.EpochStart;
+import io.barnabas.storage.file.StorageException;
+
+/** Joins a log to the records before it, which are in the object store. Only the log's owner uses this class. */
+public final class TieredStart {
+    private final PartitionLog owner;
+    private final LogState log;
+
+    public TieredStart(PartitionLog owner) {
+        this.owner = owner;
+        this.log = owner.state();
+    }
+
+    /** Takes over the range of the committed pointer. It is not stored, because the metadata has it. */
+    public void follow(TieredRange range) throws StorageException {
+        boolean forgetsStore = !range.isTiered() && log.producers.continuesStore();
+        if (log.gone || (range.equals(log.tiered) && !forgetsStore)) {
+            return;
+        }
+        log.tiered = range;
+        log.epochs.truncateFromStart(log.logStartOffset());
+        log.publish();
+        if (forgetsStore) {
+            try {
+                log.producers.forgetStore();
+            } catch (IOException e) {
+                throw log.failed("end the tiering of", e);
+            }
+        }
+    }
+
+    /**
+     * Removes all records, and continues at the end of an upload. Durable when it returns. The epochs are written last,
+     * so a log that has none must be restarted again.
+     *
+     * @param producers from the index of the upload
+     */
+    public void restartAt(long offset, List<EpochStart> epochs, byte[] producers, long nowMs) throws StorageException {
+        owner.truncateFullyAndStartAt(offset, nowMs);
+        try {
+            log.producers.startFromStore(offset, producers, nowMs);
+            owner.forceDirectory();
+            epochs.forEach(start -> log.epochs.assign(start.epoch(), start.offset()));
+            log.epochs.truncateFromStart(log.logStartOffset());
+            log.epochs.flush();
+        } catch (IOException e) {
+            log.epochs.clear();
+            throw log.context.directory().failUnlessFull("Cannot start " + log.partition() + " at its tiered end", e);
+        } finally {
+            log.publish();
+        }
+    }
+}
