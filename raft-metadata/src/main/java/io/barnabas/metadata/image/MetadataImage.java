@@ -260,6 +260,7 @@ public final class MetadataImage {
         var topic = topics.byId(removal.topicId());
         var nextTopics = topics.remove(removal.topicId());
         var nextConfigs = configs.without(ResourceType.TOPIC, topic.name());
+        var nextTiers = tiers().withoutTopic(topic.id());
         return new MetadataImage(
                 index,
                 nextTopics,
@@ -269,7 +270,7 @@ public final class MetadataImage {
                 producerIds,
                 controllers,
                 security,
-                ownWithoutTier(topic));
+                nextTiers == tiers() ? own : own.withTiers(nextTiers));
     }
 
     /** Whichever decider turns tiering off, the uploads are given up in the same step. */

@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.BackupRecord;
 import io.barnabas.protocol.metadata.ObjectStoreRecord;
+import io.barnabas.protocol.metadata.RestoredTopicRecord;
 import io.barnabas.protocol.metadata.RetiredFolderRecord;
 import io.barnabas.protocol.metadata.TierPointerRecord;
 import io.barnabas.protocol.tier.StoreLayout;
@@ -22,16 +24,21 @@ import org.pcollections.TreePSet;
  * @param storeName empty until a broker has created the cluster's folder
  * @param pointers by topic id and partition
  * @param retired folders that no pointer names any more, and that are not yet noted in the store
+ * @param newestBackup empty if the cluster has made none in this store
+ * @param restored the topics that came from a backup, by their ids
  */
 public record TiersImage(
         String storeName,
         String storeUrl,
         TreePMap<Uuid, TreePMap<Integer, TierPointer>> pointers,
         int pointerCount,
-        TreePSet<String> retired) {
+        TreePSet<String> retired,
+        Optional<NewestBackup> newestBackup,
+        TreePMap<Uuid, RestoredTopic> restored) {
     public static final String ENABLE_KEY = "remote.storage.enable";
 
-    static final TiersImage EMPTY = new TiersImage("", "", TreePMap.empty(), 0, TreePSet.empty());
+    static final TiersImage EMPTY =
+            new TiersImage("", "", TreePMap.empty(), 0, TreePSet.empty(), Optional.empty(), TreePMap.empty());
     /** With its two or three names. */
     private static final int POINTER_BYTES = 5 * HeapWeight.ENTRY_BYTES;
 
@@ -48,7 +55,9 @@ public record TiersImage(
     static boolean holds(ApiMessage record) {
         return record instanceof TierPointerRecord
                 || record instanceof ObjectStoreRecord
-                || record instanceof RetiredFolderRecord;
+                || record instanceof RetiredFolderRecord
+                || record instanceof BackupRecord
+                || record instanceof RestoredTopicRecord;
     }
 
     public Optional<StoreLayout> layout() {
@@ -76,13 +85,34 @@ public record TiersImage(
             var before = of(pointer.topicId());
             var after = before.plus(pointer.partitionId(), TierPointer.of(pointer));
             int count = pointerCount + after.size() - before.size();
-            return new TiersImage(storeName, storeUrl, pointers.plus(pointer.topicId(), after), count, retired);
+            return new TiersImage(
+                    storeName,
+                    storeUrl,
+                    pointers.plus(pointer.topicId(), after),
+                    count,
+                    retired,
+                    newestBackup,
+                    restored);
         } else if (record instanceof RetiredFolderRecord folder) {
             var next = folder.removed() ? retired.minus(folder.folder()) : retired.plus(folder.folder());
-            return new TiersImage(storeName, storeUrl, pointers, pointerCount, next);
+            return new TiersImage(storeName, storeUrl, pointers, pointerCount, next, newestBackup, restored);
+        } else if (record instanceof BackupRecord backup) {
+            var newest = Optional.of(NewestBackup.of(backup));
+            return new TiersImage(storeName, storeUrl, pointers, pointerCount, retired, newest, restored);
+        } else if (record instanceof RestoredTopicRecord topic) {
+            return withRestored(restored.plus(topic.topicId(), RestoredTopic.of(topic)));
         }
         var store = (ObjectStoreRecord) record;
-        return new TiersImage(store.name(), store.url(), pointers, pointerCount, retired);
+        return new TiersImage(store.name(), store.url(), pointers, pointerCount, retired, Optional.empty(), restored);
+    }
+
+    private TiersImage withRestored(TreePMap<Uuid, RestoredTopic> next) {
+        return new TiersImage(storeName, storeUrl, pointers, pointerCount, retired, newestBackup, next);
+    }
+
+    TiersImage withoutTopic(Uuid topicId) {
+        var next = of(topicId).isEmpty() ? this : retire(topicId);
+        return restored.containsKey(topicId) ? next.withRestored(restored.minus(topicId)) : next;
     }
 
     /** The topic was deleted, or is no longer tiered. */
@@ -90,11 +120,17 @@ public record TiersImage(
         var gone = of(topicId).values();
         var folders = gone.stream().map(TierPointer::folder).toList();
         return new TiersImage(
-                storeName, storeUrl, pointers.minus(topicId), pointerCount - gone.size(), retired.plusAll(folders));
+                storeName,
+                storeUrl,
+                pointers.minus(topicId),
+                pointerCount - gone.size(),
+                retired.plusAll(folders),
+                newestBackup,
+                restored);
     }
 
     long heapBytes() {
-        return (long) POINTER_BYTES * (pointerCount + retired.size());
+        return (long) POINTER_BYTES * (pointerCount + retired.size() + restored.size());
     }
 
     Stream<ApiMessage> records() {
@@ -103,7 +139,9 @@ public record TiersImage(
                                 .map(known ->
                                         new ObjectStoreRecord().name(storeName).url(storeUrl)),
                         all().map(each -> each.getValue().toRecord(each.getKey())),
-                        retired.stream().map(folder -> new RetiredFolderRecord().folder(folder)))
+                        retired.stream().map(folder -> new RetiredFolderRecord().folder(folder)),
+                        newestBackup.stream().map(NewestBackup::toRecord),
+                        restored.entrySet().stream().map(each -> each.getValue().toRecord(each.getKey())))
                 .flatMap(part -> part);
     }
 }

@@ -1,0 +1,21 @@
+package io.barnabas.metadata.image;
+
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.RestoredTopicRecord;
+
+/** Where a topic came from that was restored from a backup. {@code RestoredTopicRecord} describes the fields. */
+public record RestoredTopic(String backupKey, Uuid sourceTopicId, boolean wholeCluster, boolean hasOffsets) {
+    static RestoredTopic of(RestoredTopicRecord record) {
+        return new RestoredTopic(
+                record.backupKey(), record.sourceTopicId(), record.wholeCluster(), record.hasOffsets());
+    }
+
+    public RestoredTopicRecord toRecord(Uuid topicId) {
+        return new RestoredTopicRecord()
+                .topicId(topicId)
+                .backupKey(backupKey)
+                .sourceTopicId(sourceTopicId)
+                .wholeCluster(wholeCluster)
+                .hasOffsets(hasOffsets);
+    }
+}
