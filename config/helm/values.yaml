@@ -52,6 +52,21 @@ users:
   # It turns on logins and ACLs, and needs TLS. The key `metrics.token` is no user, but the bearer token for /metrics.
   secretName: ""
 
+# The bucket for tiered topics and backups.
+remoteStore:
+  # s3://BUCKET/PREFIX
+  url: ""
+  # Such as https://s3.example.com. If empty, Amazon's S3 in the region.
+  endpoint: ""
+  region: ""
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  secretName: ""
+  # Instead of a secret: the role that the pods assume with a token of their service account (web identity).
+  roleArn: ""
+
+# An existing service account. If empty, the default one of the namespace.
+serviceAccountName: ""
+
 # The heap is 35 % of the memory limit, and at most 1 GiB. KAFKA_HEAP_OPTS in `env` changes it.
 # Without requests.memory, Kubernetes requests the limit.
 resources:

@@ -14,6 +14,9 @@ metadata:
     {{- end }}
 spec:
   automountServiceAccountToken: false
+  {{- with .Values.serviceAccountName }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
   # A service named kafka would set KAFKA_PORT and more, about which the image warns.
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
@@ -79,6 +82,9 @@ spec:
           value: {{ include "barnabas.clientHost" . }}:9092
         - name: BARNABAS_COMMAND_CONFIG
           value: /mnt/shared/config/admin.properties
+        {{- if (.Values.remoteStore).url }}
+        {{- include "barnabas.storeVariables" .Values.remoteStore | trim | nindent 8 }}
+        {{- end }}
         {{- range .Values.env }}
         - name: {{ quote .name }}
           {{- if not (kindIs "invalid" .value) }}
@@ -134,6 +140,9 @@ spec:
         - {name: {{ $secret }}, mountPath: /mnt/{{ $secret }}, readOnly: true}
         {{- end }}
         {{- end }}
+        {{- if (.Values.remoteStore).roleArn }}
+        - {name: web-identity, mountPath: /mnt/web-identity, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -147,6 +156,13 @@ spec:
         medium: Memory
     - name: tmp
       emptyDir: {}
+    {{- if (.Values.remoteStore).roleArn }}
+    # Because of its audience, the API server does not take this token.
+    - name: web-identity
+      projected:
+        sources:
+          - serviceAccountToken: {path: token, audience: sts.amazonaws.com}
+    {{- end }}
     {{- with .Values.extraVolumes }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -45,6 +45,7 @@ listener.name.broker.plain.sasl.jaas.config=${dir:/opt/kafka/config:nodes.jaas}
 listener.name.controller.plain.sasl.jaas.config=${dir:/opt/kafka/config:nodes.jaas}
 listener.name.client.plain.sasl.jaas.config=${dir:/opt/kafka/config:clients.jaas}
 {{- end }}
+{{- include "barnabas.storeProperties" . }}
 {{- end }}
 
 {{- define "barnabas.serverProperties" -}}
@@ -63,6 +64,9 @@ listener.name.client.plain.sasl.jaas.config=${dir:/opt/kafka/config:clients.jaas
 {{- range list "256" "512" -}}
 {{- $_ := set $keys (printf "listener.name.client.scram-sha-%s.sasl.jaas.config" .) "org.apache.kafka.common.security.scram.ScramLoginModule required;" -}}
 {{- end -}}
+{{- end -}}
+{{- if (.Values.remoteStore).url -}}
+{{- $_ := set $keys "follower.fetch.last.tiered.offset.enable" true -}}
 {{- end -}}
 {{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
 {{ include "barnabas.fixedProperties" . }}

@@ -28,11 +28,12 @@
 {{- end -}}
 {{- end -}}
 {{- range .Values.extraVolumes -}}
-{{- if has .name (list "data" "config" "generated" "tmp" "tls" "users") -}}
+{{- if has .name (list "data" "config" "generated" "tmp" "tls" "users" (ternary "" "web-identity" (empty ($.Values.remoteStore).roleArn))) -}}
 {{- fail (printf "extraVolumes must not have the name %s, because the chart uses it." .name) -}}
 {{- end -}}
 {{- end -}}
 {{- include "barnabas.resourceRefusals" (.Values.resources | default dict) -}}
+{{- include "barnabas.storeRefusals" (.Values.remoteStore | default dict) -}}
 {{- include "barnabas.keyRefusals" . -}}
 {{- include "barnabas.upgradeRefusals" . -}}
 {{- end }}
@@ -65,6 +66,9 @@
 {{- $fixed := list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" "log.dir" "metadata.log.dir" "controller.quorum.bootstrap.servers" "ssl.keystore.location" "ssl.keystore.key" "ssl.keystore.certificate.chain" -}}
 {{- range splitList "\n" (include "barnabas.fixedProperties" .) -}}
 {{- $fixed = append $fixed (first (splitList "=" .)) -}}
+{{- end -}}
+{{- if (.Values.remoteStore).url -}}
+{{- $fixed = concat $fixed (list "remote.store.access.key" "remote.store.secret.key") -}}
 {{- end -}}
 {{- $given := dict -}}
 {{- range $key, $value := .Values.config -}}

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** What Helm makes of the chart's values. No container runs here. */
 class ChartValuesIT {
     private static final String SECURED = "--set=tls.secretName=tls,users.secretName=users";
+    private static final String BUCKET = "--set=remoteStore.url=s3://records/shop,remoteStore.region=eu-west-1";
 
     @Test
     void lintPasses() throws Exception {
@@ -71,6 +72,63 @@ class ChartValuesIT {
         assertTrue(broker.findValuesAsText("value").contains("9101"));
         var refused = Chart.template("--set=extraVolumes[0].name=data");
         assertTrue(refused.text().contains("must not have the name data"), refused::text);
+    }
+
+    @Test
+    void aBucketTakesItsKeysFromASecret() throws Exception {
+        var chart = Chart.render(BUCKET, "--set=remoteStore.endpoint=http://s3:9000,remoteStore.secretName=keys");
+        var lines = chart.serverProperties();
+        assertTrue(
+                lines.containsAll(List.of(
+                        "remote.store.url=s3://records/shop",
+                        "remote.store.endpoint=http://s3:9000",
+                        "remote.store.region=eu-west-1",
+                        "remote.store.credentials=environment",
+                        "follower.fetch.last.tiered.offset.enable=true")),
+                lines::toString);
+        var references = chart.podTemplate().findValues("secretKeyRef");
+        assertEquals(
+                List.of("keys/AWS_ACCESS_KEY_ID", "keys/AWS_SECRET_ACCESS_KEY"),
+                references.stream()
+                        .map(key -> key.path("name").asText() + "/"
+                                + key.path("key").asText())
+                        .toList());
+    }
+
+    @Test
+    void aBucketTakesAWebIdentity() throws Exception {
+        var chart = Chart.render(BUCKET, "--set=remoteStore.roleArn=arn:aws:iam::1:role/r,serviceAccountName=broker");
+        assertTrue(chart.serverProperties().contains("remote.store.credentials=web-identity"));
+        var pod = chart.podTemplate().path("spec");
+        assertEquals("broker", pod.path("serviceAccountName").asText());
+        assertEquals("sts.amazonaws.com", pod.findValue("audience").asText());
+        assertTrue(pod.findValuesAsText("mountPath").contains("/mnt/web-identity"));
+        assertTrue(
+                pod.findValuesAsText("value").containsAll(List.of("arn:aws:iam::1:role/r", "/mnt/web-identity/token")));
+    }
+
+    @Test
+    void theValuesOfAChartWithoutBucketsGiveTheSamePods() throws Exception {
+        var chart = Chart.render("--set=remoteStore=null,serviceAccountName=null");
+        assertEquals(Chart.render().podTemplate(), chart.podTemplate());
+        assertTrue(chart.serverProperties().stream().noneMatch(line -> line.matches("(remote|follower)[.].*")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            remoteStore.url=                          | needs remoteStore.url
+            remoteStore.url=records                   | must be s3://BUCKET/PREFIX
+            remoteStore.url=s3://me:secret@records    | must not have a password
+            remoteStore.region=                       | needs a region
+            remoteStore.endpoint=s3:9000              | must be a URL
+            remoteStore.secretName=                   | either secretName or roleArn
+            remoteStore.roleArn=role                  | either secretName or roleArn
+            config.remote\\.store\\.secret\\.key=x    | must not have remote.store.secret.key
+            """)
+    void mistakesInTheBucketAreRefused(String values, String reason) throws Exception {
+        var refusal = Chart.template(BUCKET, "--set=remoteStore.secretName=keys", "--set=" + values);
+        assertEquals(1, refusal.code(), refusal::text);
+        assertTrue(refusal.text().contains(reason), refusal::text);
     }
 
     @Test
