@@ -70,6 +70,8 @@
     <!-- jackson-jr writes JSON. jackson-databind reads the message schemas at build time and is not part of the product. -->
     <jackson.version>2.22.3</jackson.version>
 
+    <aws-sdk.version>2.59.7</aws-sdk.version>
+
     <!-- Verifies the tokens of OAUTHBEARER, as in Kafka. -->
     <snakeyaml.version>2.5</snakeyaml.version>
     <jose4j.version>0.9.7</jose4j.version>
@@ -263,6 +265,33 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -110,6 +110,19 @@
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
+      <!-- The distribution has the SDK in libs/s3, which is not on the class path; see S3Library. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+    </dependency>
+    <dependency>
       <!-- Draws the charts of the web page. -->
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>

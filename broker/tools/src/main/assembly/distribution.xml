@@ -57,6 +57,22 @@
       <outputDirectory>libs</outputDirectory>
       <scope>runtime</scope>
       <useProjectArtifact>true</useProjectArtifact>
+      <excludes>
+        <exclude>software.amazon.*:*</exclude>
+        <exclude>org.apache.httpcomponents.*:*</exclude>
+        <exclude>org.reactivestreams:*</exclude>
+      </excludes>
+    </dependencySet>
+    <dependencySet>
+      <!-- Not on the class path, where each jar costs every start time and heap. S3Library loads them. -->
+      <outputDirectory>libs/s3</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>software.amazon.*:*</include>
+        <include>org.apache.httpcomponents.*:*</include>
+        <include>org.reactivestreams:*</include>
+      </includes>
     </dependencySet>
   </dependencySets>
 </assembly>

@@ -150,6 +150,18 @@ class BrokerArchitectureTest {
                 .check(classes);
     }
 
+    /** In the distribution, only the class loader of that package sees the SDK. */
+    @Test
+    void theAwsSdkStaysInItsPackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..objectstore.s3..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("software.amazon..", "org.apache.hc..", "..objectstore.s3..")
+                .check(classes);
+    }
+
     @Test
     void coordinatorsArePure() {
         noClasses()
@@ -175,6 +187,7 @@ class BrokerArchitectureTest {
      *       simulation replaces them
      *   <li>{@code TlsThreads}, {@code PluginThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, no plugins, and no limits for
      *       host names
+     *   <li>{@code CallThreads}: a simulation has no S3
      * </ul>
      */
     @Test
@@ -191,7 +204,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|PluginThreads|HostLookups|SystemNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|PluginThreads|HostLookups|SystemNames|CallThreads)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -82,6 +82,9 @@ public final class Logging {
         LoggerLevels.setDefault("com.alipay.sofa.jraft.rpc.RpcRequestProcessor", Level.WARNING)
                 .setFilter(line -> !isHarmless(line));
         LoggerLevels.setDefault("io.netty", Level.WARNING);
+        // At their finer levels, these two log the headers and bodies that carry the credentials of a bucket.
+        LoggerLevels.setDefault("org.apache.hc", Level.WARNING);
+        LoggerLevels.setDefault("software.amazon.awssdk", Level.WARNING);
         // Kafka's root level does not reach the JDK, which logs HTTP headers and SASL tokens at its finer levels.
         for (var ofJdk : List.of("java", "javax", "jdk", "sun", "com.sun")) {
             LoggerLevels.setDefault(ofJdk, Level.WARNING);

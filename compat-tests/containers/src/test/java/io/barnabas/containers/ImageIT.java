@@ -32,7 +32,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * localhost:9092.
  */
 class ImageIT {
-    private static final int MAX_IMAGE_BYTES = 120_000_000;
+    /** 12 MB of these are the AWS SDK. */
+    private static final int MAX_IMAGE_BYTES = 132_000_000;
+
     private static final Map<String, Object> CLIENT = Map.of("bootstrap.servers", "localhost:9092");
 
     private static GenericContainer<?> container() throws Exception {

@@ -15,7 +15,7 @@ final class Images {
 
     /** Jars of the test class path that Kafka does not need. */
     private static final Pattern NOT_KAFKA = Pattern.compile(
-            "/(org/testcontainers|com/github/docker-java|net/java/dev/jna|org/rnorth|org/junit|org/opentest4j|org/apiguardian|kafka-tools)/");
+            "/(org/testcontainers|com/github/docker-java|net/java/dev/jna|org/rnorth|org/junit|org/opentest4j|org/apiguardian|kafka-tools|software/amazon)/");
 
     private static String barnabas = System.getProperty("image");
     private static String kafka;

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The server for S3 that CI has. */
+/**
+ * The server for S3 that CI has. In its first 15 s, a put that is not empty waits for the end of that time. So start it
+ * before all else, and once for a class.
+ */
 public final class SeaweedFs extends S3Server {
     /** A user who may read and list, with the same secret key. */
     public static final String READER = "reader";
@@ -35,7 +38,7 @@ public final class SeaweedFs extends S3Server {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("users.json"), USERS);
         var command = new ProcessBuilder(server.command());
-        // It creates its first volume at once, but waits 15 s before a second.
+        // Only its first volume is created at once.
         command.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
         server.launch(command, directory, server::isReady);
         return server;

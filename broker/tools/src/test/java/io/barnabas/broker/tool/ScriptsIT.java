@@ -422,8 +422,8 @@ class ScriptsIT {
     void theDistributionNamesTheLicenceOfEachJarAndHasNoDeadLink() throws Exception {
         var home = BIN.getParent();
         var licences = Files.readString(home.resolve("licenses/README.md"));
-        try (var jars = Files.newDirectoryStream(home.resolve("libs"), "*.jar")) {
-            for (var jar : jars) {
+        try (var jars = Files.walk(home.resolve("libs"))) {
+            for (var jar : jars.filter(file -> file.toString().endsWith(".jar")).toList()) {
                 var name = jar.getFileName().toString().replaceFirst("-\\d.*", "");
                 assertTrue(licences.matches("(?s).*[| ]" + Pattern.quote(name) + "[, ].*"), "no licence of " + name);
             }

@@ -1,0 +1,213 @@
+package io.barnabas.broker.objectstore.s3;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.WritableByteChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+import io.barnabas.broker.objectstore.S3Settings;
+import io.barnabas.protocol.wire.Chunk;
+import io.barnabas.storage.remote.NoSuchObjectException;
+import io.barnabas.storage.remote.ObjectKeys;
+import io.barnabas.storage.remote.ObjectStore;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** The objects below a prefix of a bucket. */
+public final class S3ObjectStore implements ObjectStore {
+    private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
+    private static final String DELETE_PERMISSION = "s3:DeleteObject";
+    /** Without the second one, Amazon answers AccessDenied for a missing object. */
+    private static final String GET_PERMISSIONS = "s3:GetObject and s3:ListBucket";
+
+    private final S3Settings settings;
+    private final String bucket;
+    private final SdkClients clients;
+    private final CallThreads threads;
+    private final S3Failures failures;
+
+    private interface Work<T> {
+        T run(S3Client client, StoreCall call) throws IOException;
+    }
+
+    public S3ObjectStore(S3Settings settings) {
+        this.settings = settings;
+        this.bucket = settings.bucket();
+        this.clients = new SdkClients(settings);
+        this.threads = new CallThreads(settings.timeout());
+        this.failures = new S3Failures(settings);
+    }
+
+    @Override
+    public void put(String key, Chunk content) throws IOException {
+        var name = nameOf(key);
+        run("write " + key, "s3:PutObject", (client, call) -> {
+            var body = RequestBody.fromContentProvider(
+                    () -> new ChunkStream(content, call), content.sizeBytes(), "application/octet-stream");
+            return requireETag(client.putObject(object -> object.bucket(bucket).key(name), body)
+                    .eTag());
+        });
+    }
+
+    @Override
+    public long get(String key, long position, long maxBytes, WritableByteChannel into) throws IOException {
+        var object = GetObjectRequest.builder().bucket(bucket).key(nameOf(key));
+        return run("read " + key, GET_PERMISSIONS, (client, call) -> {
+            try {
+                return new RangeDownload(position, maxBytes, into).run(client, object, call);
+            } catch (NoSuchKeyException e) {
+                throw new NoSuchObjectException(key);
+            }
+        });
+    }
+
+    @Override
+    public void copy(String fromKey, String toKey) throws IOException {
+        var from = nameOf(fromKey);
+        var to = nameOf(toKey);
+        run("copy " + fromKey, "s3:PutObject, " + GET_PERMISSIONS, (client, call) -> {
+            try {
+                var result = client.copyObject(copy -> copy.sourceBucket(bucket)
+                                .sourceKey(from)
+                                .destinationBucket(bucket)
+                                .destinationKey(to))
+                        .copyObjectResult();
+                return requireETag(result == null ? null : result.eTag());
+            } catch (S3Exception e) {
+                // SeaweedFS calls a missing source an invalid argument.
+                if (e instanceof NoSuchKeyException || (e.statusCode() == BAD_REQUEST && isMissing(client, from))) {
+                    throw new NoSuchObjectException(fromKey);
+                }
+                throw e;
+            }
+        });
+    }
+
+    @Override
+    public List<StoredObject> list(String folder, String afterKey) throws IOException {
+        ObjectKeys.checkFolder(folder);
+        var request = ListObjectsV2Request.builder()
+                .bucket(bucket)
+                .prefix(settings.prefix() + folder)
+                .maxKeys(MAX_KEYS);
+        // Some servers refuse a start outside the prefix.
+        if (afterKey.startsWith(folder) && !afterKey.equals(folder)) {
+            request.startAfter(settings.prefix() + afterKey);
+        } else if (afterKey.compareTo(folder) > 0) {
+            return List.of();
+        }
+        return run("list " + folder, "s3:ListBucket", (client, call) -> firstPage(client, request));
+    }
+
+    @Override
+    public void delete(List<String> keys) throws IOException {
+        var objects = new ArrayList<ObjectIdentifier>();
+        for (var key : keys) {
+            objects.add(ObjectIdentifier.builder().key(nameOf(key)).build());
+        }
+        if (objects.isEmpty()) {
+            return;
+        }
+        var answer = run(
+                "delete objects",
+                DELETE_PERMISSION,
+                (client, call) -> client.deleteObjects(request -> request.bucket(bucket)
+                        .delete(all -> all.objects(objects).quiet(true))));
+        var errors = answer.errors().stream()
+                .filter(error -> !"NoSuchKey".equals(error.code()))
+                .toList();
+        if (!errors.isEmpty()) {
+            var first = errors.get(0);
+            throw new IOException("Cannot delete " + errors.size() + " of " + keys.size() + " objects in " + this
+                    + ", among them " + first.key() + ". "
+                    + failures.explainError(OK, first.code(), first.message(), DELETE_PERMISSION));
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.close(clients::close);
+    }
+
+    @Override
+    public String toString() {
+        return settings.url();
+    }
+
+    private String nameOf(String key) throws IOException {
+        ObjectKeys.check(key);
+        return settings.prefix() + key;
+    }
+
+    /** A server may send an empty page before the end. */
+    private List<StoredObject> firstPage(S3Client client, ListObjectsV2Request.Builder request) throws IOException {
+        while (true) {
+            var answer = client.listObjectsV2(request.build());
+            if (answer.isTruncated() == null) {
+                throw new ForeignAnswerException("it has sent no listing");
+            }
+            var page = answer.contents().stream()
+                    .map(object -> new StoredObject(
+                            object.key().substring(settings.prefix().length()), object.size()))
+                    // Consoles create a folder as an object whose key ends with a slash.
+                    .filter(object -> ObjectKeys.isValid(object.key()))
+                    .toList();
+            if (!page.isEmpty() || !answer.isTruncated()) {
+                return page;
+            }
+            if (answer.nextContinuationToken() == null) {
+                throw new ForeignAnswerException("its listing cannot be continued");
+            }
+            request.continuationToken(answer.nextContinuationToken());
+        }
+    }
+
+    /** Uses a get, because the answer to a HEAD does not tell a missing object from a missing bucket. */
+    private boolean isMissing(S3Client client, String name) {
+        try {
+            client.getObject(object -> object.bucket(bucket).key(name).range("bytes=0-0"))
+                    .abort();
+            return false;
+        } catch (S3Exception e) {
+            return e instanceof NoSuchKeyException;
+        }
+    }
+
+    private static String requireETag(String eTag) throws IOException {
+        if (eTag == null) {
+            throw new ForeignAnswerException("it has not confirmed the object with an ETag");
+        }
+        return eTag;
+    }
+
+    private <T> T run(String action, String permission, Work<T> work) throws IOException {
+        var call = new StoreCall();
+        var cannot = "Cannot " + action + " in " + this + ". ";
+        try {
+            return threads.run(call, () -> work.run(clients.s3(), call));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof NoSuchObjectException missing) {
+                throw missing;
+            }
+            var local = call.localFailure();
+            throw local != null
+                    ? new IOException(cannot + "The local file has failed: " + local, local)
+                    : new IOException(cannot + failures.explain(e.getCause(), permission), e.getCause());
+        } catch (TimeoutException | CancellationException e) {
+            throw new IOException(cannot + failures.explain(e, permission), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(cannot + "The caller was interrupted.");
+        }
+    }
+}
