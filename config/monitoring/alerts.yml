@@ -146,3 +146,27 @@ groups:
         annotations:
           summary: "{{ $labels.listener }} on {{ $labels.instance }} cannot use its changed keystore or truststore"
           description: "It still uses the old ones, but would not start again. Its log says what is wrong."
+
+      - alert: ObjectStoreFails
+        expr: sum without (work) (barnabas_tier_problems) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its object store"
+          description: "Its disks fill up, and consumers may wait for old records. Its log and `barnabas cluster status` say why."
+
+      - alert: UploadsLag
+        expr: kafka_server_brokertopicmetrics_remotecopylagbytes{topic!=""} > 2 * 1024 ^ 3 # adjust
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not uploaded {{ $value | humanize1024 }}B of {{ $labels.topic }}"
+          description: "The store or the quota for uploads is too slow, a transaction is open, or the topic sets remote.copy.lag.*."
+
+      - alert: BackupIsOld
+        expr: time() - max by (job) (barnabas_tier_backup_timestamp_seconds) > 2 * 3600 # adjust
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The newest backup is {{ $value | humanizeDuration }} old"
+          description: "A restore would lose what came later. `barnabas backup` makes one, or says why it cannot."

@@ -117,3 +117,38 @@ tests:
             exp_annotations:
               summary: The automatic balance cannot repair or move replicas
               description: The log of a says why; see docs/reference/clusters.md.
+
+  - name: the object store fails, so uploads and backups stop
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_tier_problems{job="barnabas",instance="a",work="upload"}', values: "0x10 1x2 0x45 3x140"}
+      - {series: 'barnabas_tier_problems{job="barnabas",instance="a",work="read"}', values: "0x200"}
+      - {series: 'kafka_server_brokertopicmetrics_remotecopylagbytes{job="barnabas",instance="a",topic="t"}', values: "1073741824x60 3221225472x140"}
+      - {series: 'kafka_server_brokertopicmetrics_remotecopylagbytes{job="barnabas",instance="a"}', values: "1073741824x60 3221225472x140"}
+      - {series: 'barnabas_tier_backup_timestamp_seconds{job="barnabas",instance="a"}', values: "0+60x60 3600x140"}
+      - {series: 'barnabas_tier_backup_timestamp_seconds{job="barnabas",instance="b"}', values: "0x200"}
+    alert_rule_test:
+      - {eval_time: 13m, alertname: ObjectStoreFails}
+      - {eval_time: 1h, alertname: UploadsLag}
+      - {eval_time: 3h, alertname: BackupIsOld}
+      - eval_time: 70m
+        alertname: ObjectStoreFails
+        exp_alerts:
+          - exp_labels: {severity: critical, job: barnabas, instance: a}
+            exp_annotations:
+              summary: a cannot use its object store
+              description: "Its disks fill up, and consumers may wait for old records. Its log and `barnabas cluster status` say why."
+      - eval_time: 100m
+        alertname: UploadsLag
+        exp_alerts:
+          - exp_labels: {severity: warning, job: barnabas, instance: a, topic: t}
+            exp_annotations:
+              summary: a has not uploaded 3GiB of t
+              description: "The store or the quota for uploads is too slow, a transaction is open, or the topic sets remote.copy.lag.*."
+      - eval_time: 200m
+        alertname: BackupIsOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: barnabas}
+            exp_annotations:
+              summary: The newest backup is 2h 20m 0s old
+              description: "A restore would lose what came later. `barnabas backup` makes one, or says why it cannot."

@@ -12,6 +12,7 @@ import io.barnabas.broker.handler.cluster.AlterMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
 import io.barnabas.broker.handler.cluster.DescribeMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
+import io.barnabas.broker.handler.cluster.DescribeTieringHandler;
 import io.barnabas.broker.handler.cluster.NodeReportHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
 import io.barnabas.broker.handler.cluster.RestoreTopicHandler;
@@ -49,6 +50,7 @@ final class BrokerHandlers {
             SharePart share,
             ShareFetchPart shareFetch,
             MirrorPart mirror,
+            TierPart tier,
             AutoTopics autoTopics,
             StartedParts parts,
             Authorizer authorizer) {
@@ -105,6 +107,7 @@ final class BrokerHandlers {
                 clock::nanoTime));
         all.add(mirror.handler());
         all.add(strays);
+        all.add(new DescribeTieringHandler(tier::existing));
         all.add(new AlterMoveJobHandler(forwarding::forward));
         all.add(new DescribeMoveJobHandler(forwarding::forward));
         all.add(new RestoreTopicHandler(forwarding::forward, config));

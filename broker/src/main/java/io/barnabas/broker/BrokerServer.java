@@ -187,6 +187,7 @@ public final class BrokerServer implements AutoCloseable {
                 share,
                 shareFetch,
                 mirror,
+                tier,
                 autoTopics,
                 parts,
                 authorizer);
@@ -301,6 +302,7 @@ public final class BrokerServer implements AutoCloseable {
         transactions.registerMetrics();
         share.registerMetrics();
         shareFetch.registerMetrics();
+        tier.registerMetrics();
     }
 
     /** Answers the admin endpoints from now on. Precondition: {@link #serve} has returned. */
@@ -313,6 +315,7 @@ public final class BrokerServer implements AutoCloseable {
                 replicas.cluster(),
                 lifecycle,
                 () -> serving,
+                tier::trouble,
                 !config.isSecured());
         var pages = new WebPageEntrance(
                 new GroupPages(groups.coordinator()),

@@ -1,12 +1,16 @@
 package io.barnabas.broker;
 
+import java.util.List;
 import java.util.Optional;
 
 import io.barnabas.broker.tier.MissingStore;
 import io.barnabas.broker.tier.StoreProblems;
+import io.barnabas.broker.tier.StoreTrouble;
 import io.barnabas.broker.tier.TierConfig;
 import io.barnabas.broker.tier.TierContext;
+import io.barnabas.broker.tier.TierCounts;
 import io.barnabas.broker.tier.TierManager;
+import io.barnabas.broker.tier.TierSeries;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.storage.remote.IndexCache;
 import io.barnabas.storage.store.LogStore;
@@ -48,6 +52,7 @@ final class TierPart implements AutoCloseable {
                     environment.objectStore(context.config()).orElseGet(MissingStore::new),
                     new IndexCache(INDEX_HEAP_BYTES),
                     new StoreProblems(environment.clock()),
+                    new TierCounts(),
                     environment.timer(),
                     environment.clock(),
                     environment::newId);
@@ -62,6 +67,21 @@ final class TierPart implements AutoCloseable {
         if (context.config().value("remote.store.url") != null) {
             manager();
         }
+    }
+
+    void registerMetrics() {
+        context.telemetry().declare(sink -> existing().map(TierSeries::new).ifPresent(series -> series.list(sink)));
+        context.telemetry().source(() -> existing()
+                .map(TierSeries::new)
+                .map(TierSeries::ownFamilies)
+                .orElse(List.of()));
+    }
+
+    /** What the health checks say about the store; empty if all works. */
+    Optional<String> trouble() {
+        boolean showsDetails = !context.config().isSecured();
+        return existing()
+                .flatMap(tiers -> StoreTrouble.of(tiers.context().problems().all(), showsDetails));
     }
 
     void apply(MetadataChange change) {

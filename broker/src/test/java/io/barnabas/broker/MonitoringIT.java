@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -37,6 +40,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class MonitoringIT {
     private static final Path FILES = Path.of("..", "config", "monitoring");
     private static final Pattern NAME = Pattern.compile("\\b(?:kafka|barnabas|jvm|process)_[a-z0-9_]+");
+    private static final Predicate<String> OF_TIERING = Pattern.compile(
+                    "^barnabas_tier_|brokertopicmetrics_remote|^kafka_log_remote_")
+            .asPredicate();
 
     /**
      * The metrics in public dashboards for the JMX exporter: those of Strimzi and kafka_exporter, and those of Grafana
@@ -198,12 +204,40 @@ class MonitoringIT {
 
     @Test
     void theDashboardShowsMetricsThatAreThere() throws Exception {
-        assertReported(namesIn("grafana-dashboard.json"));
+        assertReported(withoutTiering(namesIn("grafana-dashboard.json")));
+    }
+
+    private static Set<String> withoutTiering(Set<String> names) {
+        return names.stream().filter(OF_TIERING.negate()).collect(Collectors.toSet());
+    }
+
+    @Test
+    void onlyABrokerWithAStoreHasTheMetricsOfTiering(@TempDir Path home) throws Exception {
+        assertEquals(List.of(), reported().stream().filter(OF_TIERING).toList());
+
+        var settings = TieredTopics.brokerSettings(home.resolve("store"), "admin.listeners", AdminPages.ANY_PORT);
+        try (var pages = new AdminPages();
+                var broker = TestBroker.start(home.resolve("logs"), settings);
+                var topics = new TieredTopics(broker.bootstrapServers())) {
+            topics.create("t", TieredTopics.EAGER);
+            var names = Stream.concat(namesIn("alerts.yml").stream(), namesIn("grafana-dashboard.json").stream())
+                    .filter(OF_TIERING)
+                    .filter(name -> !name.contains("backup"))
+                    .toList();
+            Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+                var text = pages.get("/metrics").body();
+                assertEquals(
+                        List.of(),
+                        names.stream()
+                                .filter(name -> !text.contains("\n" + name))
+                                .toList());
+            });
+        }
     }
 
     @Test
     void theAlertRulesWatchMetricsThatAreThere() throws Exception {
-        var names = new TreeSet<>(namesIn("alerts.yml"));
+        var names = new TreeSet<>(withoutTiering(namesIn("alerts.yml")));
         // Only a listener with TLS has these. RenewalUnderLoadIT reads them.
         names.removeAll(Set.of("barnabas_tls_certificate_expiry_timestamp_seconds", "barnabas_tls_renewal_refused"));
         assertReported(names);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
@@ -19,12 +20,14 @@ import io.barnabas.storage.store.LogStore;
  *
  * <p>Kubernetes restarts a broker if /healthz fails, and sends no clients to it if /readyz fails. Neither helps if a
  * disk is full: a restart frees no space, and clients must still be able to read and delete records. Both checks
- * therefore pass, but their text says that the disk is full.
+ * therefore pass, but their text says that the disk is full. The same holds for an object store that fails, because
+ * producers and local reads go on.
  *
  * @param silentThreads takes a timeout in ms, and names the network threads that did not respond within it, or the
  *     request threads that hang; empty if all work
  * @param lostAtStart the log directories that were already offline when the broker began to serve clients
  * @param serving whether the broker serves clients
+ * @param storeTrouble what fails in tiered storage
  * @param namesTopics false on a secured node, because anybody may read the checks
  */
 public record Health(
@@ -35,6 +38,7 @@ public record Health(
         Cluster cluster,
         BrokerLifecycle lifecycle,
         BooleanSupplier serving,
+        Supplier<Optional<String>> storeTrouble,
         boolean namesTopics) {
     public static final long PROBE_MS = 2_000;
 
@@ -74,7 +78,7 @@ public record Health(
         return logs.offline().isEmpty() ? notLoaded() : Optional.empty();
     }
 
-    /** Describes problems with disks that do not make a check fail, each on its own line. */
+    /** Describes problems with disks and the store that do not make a check fail, each on its own line. */
     private String notes() {
         var notes = new StringBuilder();
         for (var directory : logs.directories()) {
@@ -90,6 +94,7 @@ public record Health(
                         .append(" is almost full. Records of clients are refused.");
             }
         }
+        storeTrouble.get().ifPresent(trouble -> notes.append('\n').append(trouble));
         return notes.toString();
     }
 

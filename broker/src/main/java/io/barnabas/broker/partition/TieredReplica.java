@@ -125,6 +125,20 @@ public final class TieredReplica {
                 && remote().skipsUploaded();
     }
 
+    /** Estimates the local bytes that the store does not have. */
+    public long pendingBytes() {
+        return log().view().bytesFrom(pointer().endOffset());
+    }
+
+    /** On the leader: estimates what a new replica would copy, if its broker is configured like this one. */
+    public long newReplicaBytes() {
+        var view = log().view();
+        boolean startsAtTieredEnd = pointer().hasRecords()
+                && !log().config().compact()
+                && (remote().skipsUploaded() || view.localStartOffset() > view.logStartOffset());
+        return startsAtTieredEnd ? pendingBytes() : view.sizeBytes();
+    }
+
     /** The offset up to which {@code local.retention.*} would delete segments, if all were uploaded. */
     public long localRetentionEnd(long nowMs) throws StorageException {
         var settings = settings();

@@ -66,6 +66,7 @@ final class ForeseenQuestions {
             ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
             ApiKey.LIST_TRANSACTIONS,
             ApiKey.DESCRIBE_TRANSACTIONS,
+            ApiKey.DESCRIBE_TIERING,
             ApiKey.NODE_REPORT);
 
     private static final short FIRST_LOG_DIRS_ERROR_VERSION = 3;

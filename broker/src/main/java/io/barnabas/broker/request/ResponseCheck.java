@@ -22,6 +22,7 @@ import io.barnabas.protocol.message.DeleteTopicsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
 import io.barnabas.protocol.message.DescribeProducersResponse;
+import io.barnabas.protocol.message.DescribeTieringResponse;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse;
 import io.barnabas.protocol.message.DescribeTransactionsResponse;
 import io.barnabas.protocol.message.FetchRequest;
@@ -135,6 +136,7 @@ final class ResponseCheck {
             case DESCRIBE_TRANSACTIONS -> passes((DescribeTransactionsResponse) response);
             case LIST_TRANSACTIONS -> passes((ListTransactionsResponse) response);
             case NODE_REPORT -> passes((NodeReportResponse) response);
+            case DESCRIBE_TIERING -> passes((DescribeTieringResponse) response);
             default -> false;
         };
     }
@@ -402,6 +404,11 @@ final class ResponseCheck {
                 && all(
                         response.sharePartitions(),
                         shared -> may(DESCRIBE, GROUP, shared.groupId()) && may(DESCRIBE, TOPIC, shared.topicName()));
+    }
+
+    private boolean passes(DescribeTieringResponse response) {
+        return (response.problem() == null || mayOnCluster(DESCRIBE))
+                && all(response.topics(), topic -> may(DESCRIBE, TOPIC, topic.name()));
     }
 
     private boolean mayConfigure(AclOperation operation, byte type, String name) {

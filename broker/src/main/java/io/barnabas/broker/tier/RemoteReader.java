@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.dir.LogDirectory;
@@ -69,6 +70,8 @@ final class RemoteReader {
         var read = cache.read(uploaded(replica), view, offset, maxBytes, isolation, atLeastOneBatch);
         if (read.records().sizeBytes() > 0) {
             count(read.records().sizeBytes());
+            context.counts().add(TierCount.FETCH_REQUESTS, replica, 1);
+            context.counts().add(TierCount.FETCH_BYTES, replica, read.records().sizeBytes());
         }
         return read;
     }
@@ -94,6 +97,7 @@ final class RemoteReader {
         // Records that were deleted meanwhile may be missing.
         if (failure == null || replica.log().view().isRemote(offset)) {
             context.problems().note(StoreWork.READ, replica.partition(), failure);
+            context.counts().addIfFailed(TierCount.FETCH_ERRORS, replica, failure);
         }
     }
 

@@ -3,6 +3,7 @@ package io.barnabas.broker.tier;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,6 +38,10 @@ public final class StoreProblems {
 
         StoreWork(String failure) {
             this.failure = failure;
+        }
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

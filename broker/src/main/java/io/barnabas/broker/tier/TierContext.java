@@ -34,6 +34,7 @@ public record TierContext(
         ObjectStore store,
         IndexCache indexes,
         StoreProblems problems,
+        TierCounts counts,
         Timer timer,
         Clock clock,
         Supplier<Uuid> ids) {

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.tier.TierPointer;
 
@@ -74,6 +75,10 @@ public final class TierLeader {
         }
         soon();
         return done;
+    }
+
+    UploadSweeper.Garbage garbage() {
+        return sweeper.garbage();
     }
 
     boolean isCurrent() {
@@ -194,6 +199,8 @@ public final class TierLeader {
 
     private CompletableFuture<Void> noteFailure(CompletableFuture<Void> upload) {
         return upload.whenComplete((nothing, failure) -> {
+            context.counts().add(TierCount.COPY_REQUESTS, replica, 1);
+            context.counts().addIfFailed(TierCount.COPY_ERRORS, replica, failure);
             if (failure != null) {
                 sweeper.uploadFailed();
             }
@@ -205,7 +212,9 @@ public final class TierLeader {
         if (sweeps || retention.hasOldTotals() || context.clock().steadyMs() >= nextRetentionMs) {
             expiry.begin(
                     () -> applyRetention()
-                            .thenCompose(done -> services.expirers().call(this::sweepIfDue)),
+                            .thenCompose(done -> services.expirers().call(this::sweepIfDue))
+                            .whenComplete((nothing, failure) ->
+                                    context.counts().addIfFailed(TierCount.DELETE_ERRORS, replica, failure)),
                     () -> nextRetentionMs =
                             context.clock().steadyMs() + context.config().get().retentionCheckMs());
         }

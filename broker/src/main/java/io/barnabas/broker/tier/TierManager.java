@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -13,6 +14,7 @@ import java.util.function.LongSupplier;
 import io.barnabas.broker.partition.RemoteLogs;
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.Throttle;
@@ -82,6 +84,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
         try {
             services.mark().tick();
             retired.tick();
+            context.counts().forgetDeleted(context.image().get());
             reader.cache().tick();
             leaders.values().forEach(TierLeader::tick);
         } catch (RuntimeException | Error e) {
@@ -98,6 +101,11 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
 
     public ClusterMark mark() {
         return services.mark();
+    }
+
+    /** Empty if the cluster has no backup. */
+    public OptionalLong newestBackupMs() {
+        return OptionalLong.empty();
     }
 
     public PartCache cache() {
@@ -146,8 +154,12 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
     public CompletionStage<Void> restartFollower(TieredReplica replica, BooleanSupplier isWanted) {
         var threads = services.restarters();
         return threads.inTurn(() -> new LogRestart(context, replica, threads, isWanted).ofFollower())
-                .whenComplete((nothing, failure) -> context.problems()
-                        .note(StoreWork.FOLLOW, replica.partition(), isWanted.getAsBoolean() ? failure : null));
+                .whenComplete((nothing, thrown) -> {
+                    var failure = isWanted.getAsBoolean() ? thrown : null;
+                    context.problems().note(StoreWork.FOLLOW, replica.partition(), failure);
+                    context.counts().add(TierCount.RESTART_REQUESTS, replica, 1);
+                    context.counts().addIfFailed(TierCount.RESTART_ERRORS, replica, failure);
+                });
     }
 
     @Override

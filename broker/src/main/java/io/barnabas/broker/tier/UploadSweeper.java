@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.remote.ObjectStore.StoredObject;
 import io.barnabas.storage.remote.UploadName;
@@ -23,10 +24,16 @@ final class UploadSweeper {
      */
     private record SweepMark(TierPointer pointer, long openSequence, long metadataIndex, long atMs) {}
 
+    /** What a sweep has found in one page of its listing, and has not deleted yet. */
+    record Garbage(int uploads, long bytes) {
+        static final Garbage NONE = new Garbage(0, 0);
+    }
+
     private final TierContext context;
     private final LeaderPointer pointer;
     private final Uploader uploader;
     private final LongSupplier backedUpIndex;
+    private volatile Garbage garbage = Garbage.NONE;
 
     // Guarded by this object.
     /** Null while no sweep is planned. */
@@ -43,6 +50,10 @@ final class UploadSweeper {
         this.uploader = uploader;
         this.backedUpIndex = backedUpIndex;
         this.leftoversFrom = pointer.get().endOffset();
+    }
+
+    Garbage garbage() {
+        return garbage;
     }
 
     /** An upload was not committed. */
@@ -100,21 +111,26 @@ final class UploadSweeper {
         var indexes = new ArrayList<String>();
         var parts = new ArrayList<String>();
         boolean isBelowEnd = true;
+        long bytes = 0;
         for (var object : page) {
             var name = UploadName.ofKey(mark.pointer.folder(), object.key()).orElse(null);
             if (name != null && name.firstOffset() >= mark.pointer.endOffset()) {
                 isBelowEnd = false;
             } else if (name != null && isSettled(name, mark) && !isNamed(name, uploaded)) {
                 (UploadName.isIndex(object.key()) ? indexes : parts).add(object.key());
+                bytes += object.sizeBytes();
             }
         }
+        garbage = new Garbage(indexes.size(), bytes);
         // One by one, so that the uploads of an old pointer are missing only from its start on.
         for (var index : indexes) {
+            context.counts().add(TierCount.DELETE_REQUESTS, pointer.replica(), 1);
             context.store().delete(List.of(index));
         }
         if (!parts.isEmpty()) {
             context.store().delete(parts);
         }
+        garbage = Garbage.NONE;
         return isBelowEnd;
     }
 

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.file.Throttle;
@@ -98,7 +99,9 @@ final class Uploader {
     private CompletableFuture<UploadWriter> writeParts(UploadWriter writer) {
         return threads.call(() -> {
                     pointer.ensureCurrent();
-                    return writer.writePart();
+                    int bytes = writer.writePart();
+                    context.counts().add(TierCount.COPY_BYTES, pointer.replica(), bytes);
+                    return bytes;
                 })
                 .thenCompose(bytes -> bytes == 0
                         ? CompletableFuture.completedFuture(writer)

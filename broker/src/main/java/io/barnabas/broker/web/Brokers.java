@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.TieringAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
@@ -19,6 +20,7 @@ final class Brokers {
         var running = client.brokerIds();
         var logDirs = client.cluster().logDirs(running);
         var reports = client.reports().traffic(running);
+        var storeProblems = new TieringAdmin(client).problems(reports.keySet());
         List<Object> brokers = new ArrayList<>();
         described.brokers().stream()
                 .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
@@ -40,6 +42,8 @@ final class Brokers {
                             report == null ? null : report.softwareVersion(),
                             "upMs",
                             report == null ? null : report.elapsedMs(),
+                            "storeProblem",
+                            storeProblems.get(broker.brokerId()),
                             "logDirs",
                             dirs == null
                                     ? List.of()

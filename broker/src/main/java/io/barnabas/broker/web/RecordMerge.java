@@ -76,8 +76,7 @@ final class RecordMerge {
         group.forEach(scan -> offsets.put(scan.partition, scan.fetchOffset()));
         var fetched = logs.fetch(offsets, budget.fetchBytes(), false);
         // After a partition with records, another one may be empty only because its batch did not fit.
-        boolean isEmpty = fetched.values().stream()
-                .allMatch(data -> data.records() == null || data.records().sizeBytes() == 0);
+        boolean isEmpty = TopicLogs.isEmpty(fetched);
         for (var scan : group) {
             var data = fetched.get(scan.partition);
             if (data == null || data.highWatermark() <= scan.fetchOffset()) {

@@ -9,8 +9,11 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionSizes;
+import io.barnabas.broker.client.TieringAdmin;
+import io.barnabas.broker.client.TieringReport;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeTieringResponse.PartitionTiering;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
@@ -22,7 +25,7 @@ final class TopicList {
 
     static Object all(Parameters parameters, Client client) {
         var topics = client.metadata(null).topics();
-        var logs = Logs.read(client, topics);
+        var logs = Logs.read(client, topics, null);
         var names = topics.stream().map(MetadataResponseTopic::name).toList();
         var policies =
                 ConfigAdmin.valuesIn(client.configs().ofTopics(names, POLICY).values(), POLICY);
@@ -59,14 +62,16 @@ final class TopicList {
                     "records",
                     records,
                     "sizeBytes",
-                    logs.hidesSizes() ? null : sizeBytes));
+                    logs.hidesSizes() ? null : sizeBytes,
+                    "remoteBytes",
+                    logs.tiering().remoteBytes(topic.name()).orElse(null)));
         }
         return Answer.of("topics", listed);
     }
 
     static Object one(Parameters parameters, Client client) {
         var topic = new Topics(client).existing(parameters.text("name"));
-        var logs = Logs.read(client, List.of(topic));
+        var logs = Logs.read(client, List.of(topic), topic.name());
         List<Object> partitions = new ArrayList<>();
         topic.partitions().stream()
                 .sorted((one, other) -> Integer.compare(one.partitionIndex(), other.partitionIndex()))
@@ -81,13 +86,29 @@ final class TopicList {
                             "end", logs.ends().get(name),
                             "exactStart", Objects.toString(logs.starts().get(name), null),
                             "exactEnd", Objects.toString(logs.ends().get(name), null),
-                            "sizeBytes", logs.sizes().get(name)));
+                            "sizeBytes", logs.sizes().get(name),
+                            "tiering", tiering(logs.tiering().partitions().get(name))));
                 });
+        var backupAgeMs = logs.tiering().backupAgeMs();
         return Answer.of(
                 "name", topic.name(),
                 "id", topic.topicId(),
                 "internal", topic.isInternal(),
+                "backupAgeMs", backupAgeMs.isPresent() ? backupAgeMs.getAsLong() : null,
                 "partitions", partitions);
+    }
+
+    /** Offsets are texts, because JavaScript rounds large numbers. */
+    private static Object tiering(PartitionTiering partition) {
+        return partition == null
+                ? null
+                : Answer.of(
+                        "localBytes", partition.localBytes(),
+                        "remoteBytes", partition.remoteBytes(),
+                        "localStart", Long.toString(partition.localStartOffset()),
+                        "tieredEnd", Long.toString(partition.tieredEndOffset()),
+                        "uploadLagBytes", partition.uploadLagBytes(),
+                        "problem", partition.problem());
     }
 
     static boolean hasLeader(MetadataResponsePartition partition) {
@@ -103,16 +124,20 @@ final class TopicList {
             Map<TopicPartition, Long> starts,
             Map<TopicPartition, Long> ends,
             Map<TopicPartition, Long> sizes,
-            boolean hidesSizes) {
-        static Logs read(Client client, List<MetadataResponseTopic> topics) {
-            var logDirs = client.cluster().logDirs(client.brokerIds()).values();
+            boolean hidesSizes,
+            TieringReport tiering) {
+        /** @param only the name of the one topic; null if these are all */
+        static Logs read(Client client, List<MetadataResponseTopic> topics, String only) {
+            var byBroker = client.cluster().logDirs(client.brokerIds());
+            var logDirs = byBroker.values();
             var leaders = client.partitions().knowing(topics);
             var partitions = PartitionAdmin.partitionsOf(topics);
             return new Logs(
                     leaders.offsetsNow(partitions, Topics.EARLIEST),
                     leaders.offsetsNow(partitions, Topics.LATEST),
                     PartitionSizes.of(logDirs),
-                    logDirs.stream().anyMatch(Brokers::isRefused));
+                    logDirs.stream().anyMatch(Brokers::isRefused),
+                    new TieringAdmin(client).describe(byBroker.keySet(), only));
         }
 
         /**

@@ -28,10 +28,15 @@ import io.barnabas.protocol.record.RecordBatches;
 final class TopicLogs {
 
     private static final int THROTTLED_ATTEMPTS = 10;
+    private static final int DOWNLOAD_WAIT_MS = 500;
+    /** For all partitions together, so that a store that hangs costs a request only some seconds. */
+    private static final int FRUITLESS_WAITS = 10;
 
     private final PartitionAdmin admin;
     private final MetadataResponseTopic topic;
     private final Map<Integer, Integer> leaders = new HashMap<>();
+    private int fruitlessWaits;
+    private boolean storageFails;
 
     private TopicLogs(PartitionAdmin admin, MetadataResponseTopic topic) {
         this.admin = admin;
@@ -92,18 +97,59 @@ final class TopicLogs {
     }
 
     /**
-     * Sends one Fetch request. The first partition that has records gets at least one whole batch.
+     * Fetches records. The first partition that has some gets at least one whole batch. If none has, they are at their end
+     * or at a gap that reaches it: records in the object store are waited for.
      *
      * @param offsets where to read in each partition; all have the same leader
      * @param maxBytes for all partitions together
      * @param committed whether to read only up to the last stable offset, and to learn which transactions were aborted
-     * @return the partitions that were read without an error
+     * @return the partitions that were read without an error, and in time
      */
     Map<Integer, PartitionData> fetch(Map<Integer, Long> offsets, int maxBytes, boolean committed) {
+        var read = fetchOnce(offsets, maxBytes, committed, 0);
+        for (var late = downloading(offsets, read, committed);
+                !late.isEmpty();
+                late = downloading(offsets, read, committed)) {
+            if (fruitlessWaits >= FRUITLESS_WAITS) {
+                storageFails = true;
+                read.keySet().removeAll(late);
+                break;
+            }
+            read = fetchOnce(offsets, maxBytes, committed, DOWNLOAD_WAIT_MS);
+            fruitlessWaits += isEmpty(read) ? 1 : 0;
+        }
+        return read;
+    }
+
+    static boolean isEmpty(Map<Integer, PartitionData> read) {
+        return read.values().stream()
+                .allMatch(data -> data.records() == null || data.records().sizeBytes() == 0);
+    }
+
+    /** The partitions of an empty response whose records may still come. Only the local start tells that from a gap. */
+    private List<Integer> downloading(Map<Integer, Long> offsets, Map<Integer, PartitionData> read, boolean committed) {
+        var behind = read.values().stream()
+                .filter(data -> offsets.get(data.partitionIndex())
+                        < (committed ? data.lastStableOffset() : data.highWatermark()))
+                .map(data -> new TopicPartition(topic.name(), data.partitionIndex()))
+                .toList();
+        if (behind.isEmpty() || !isEmpty(read)) {
+            return List.of();
+        }
+        var localStarts = admin.offsetsNow(behind, Topics.EARLIEST_LOCAL);
+        return behind.stream()
+                .filter(name -> offsets.get(name.partition()) < localStarts.getOrDefault(name, Long.MAX_VALUE))
+                .map(TopicPartition::partition)
+                .toList();
+    }
+
+    private Map<Integer, PartitionData> fetchOnce(
+            Map<Integer, Long> offsets, int maxBytes, boolean committed, int waitMs) {
         Map<TopicPartition, Long> wanted = new LinkedHashMap<>();
         offsets.forEach((partition, offset) -> wanted.put(new TopicPartition(topic.name(), partition), offset));
         Map<Integer, PartitionData> read = new HashMap<>();
-        fetchPastQuota(wanted, maxBytes, committed).forEach(data -> {
+        fetchPastQuota(wanted, maxBytes, committed, waitMs).forEach(data -> {
+            storageFails |= data.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code();
             if (data.errorCode() == ErrorCode.NONE.code()) {
                 read.put(data.partitionIndex(), data);
             } else if (data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
@@ -117,10 +163,10 @@ final class TopicLogs {
 
     /** A quota empties a response. The client waits before the next attempt, or throws if that takes too long. */
     private Collection<PartitionData> fetchPastQuota(
-            Map<TopicPartition, Long> offsets, int maxBytes, boolean committed) {
+            Map<TopicPartition, Long> offsets, int maxBytes, boolean committed, int waitMs) {
         for (int attempt = 0; attempt < THROTTLED_ATTEMPTS; attempt++) {
-            var round =
-                    admin.fetch(offsets, any -> Math.max(1, maxBytes / offsets.size()), maxBytes, any -> 0, committed);
+            var round = admin.fetch(
+                    offsets, any -> Math.max(1, maxBytes / offsets.size()), maxBytes, any -> waitMs, committed);
             if (round.throttleMs() == 0 || !round.answers().isEmpty()) {
                 return round.answers().values();
             }
@@ -149,7 +195,9 @@ final class TopicLogs {
     ApiException unreadable() {
         return new ApiException(
                 ErrorCode.LEADER_NOT_AVAILABLE,
-                "The records of " + topic.name() + " cannot be read now: their leaders do not answer or report an"
-                        + " error.");
+                "The records of " + topic.name() + " cannot be read now: "
+                        + (storageFails
+                                ? "a disk or the object store is slow or fails."
+                                : "their leaders do not answer or report an error."));
     }
 }

@@ -85,6 +85,9 @@ function attention(cluster, topics) {
     if (!broker.answers) {
       found.push(['bad', `Broker ${broker.id} does not run or does not answer.`]);
     }
+    if (broker.storeProblem) {
+      found.push(['bad', `Broker ${broker.id}: ${broker.storeProblem}`]);
+    }
     broker.logDirs.filter(dir => dir.error).forEach(dir => found.push(['bad', `${dir.path} of broker ${broker.id}: ${dir.error}`]));
   }
   for (const topic of topics.filter(one => one.leaderless)) {

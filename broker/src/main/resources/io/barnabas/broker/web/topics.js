@@ -6,12 +6,17 @@ import {RecordList} from './record-list.js';
 import {ask} from './server.js';
 import {settings} from './settings.js';
 import {Table} from './table.js';
+import {tieringFacts, tieringNotice, tieringTable} from './tiering.js';
 import {groups, rates} from './traffic.js';
 
 function state(topic) {
   return topic.leaderless ? badge(`${topic.leaderless} without leader`, 'bad')
     : topic.underReplicated ? badge(`${topic.underReplicated} not in sync`, 'warning')
       : topic.readOnly ? badge(`read-only: ${topic.readOnly}`, 'warning') : badge('in sync', 'good');
+}
+
+function size(topic) {
+  return topic.remoteBytes === null ? bytes(topic.sizeBytes) : `${bytes(topic.sizeBytes)} local, ${bytes(topic.remoteBytes)} remote`;
 }
 
 /** All topics. */
@@ -24,7 +29,7 @@ export function topicList() {
     {title: 'Replicas', value: topic => topic.replicas, number: true},
     {title: 'Cleanup', value: topic => topic.cleanupPolicy},
     {title: 'Records', value: topic => topic.records, show: topic => count(topic.records), number: true},
-    {title: 'Size', value: topic => topic.sizeBytes, show: topic => bytes(topic.sizeBytes), number: true},
+    {title: 'Size', value: topic => topic.sizeBytes, show: size, number: true},
     {title: 'Records in', value: topic => rates?.get(topic.name)?.records ?? 0, show: topic => rate(known(topic, 'records')), number: true},
     {title: 'Written', value: topic => rates?.get(topic.name)?.bytesIn ?? 0, show: topic => byteRate(known(topic, 'bytesIn')), number: true},
     {title: 'Read', value: topic => rates?.get(topic.name)?.bytesOut ?? 0, show: topic => byteRate(known(topic, 'bytesOut')), number: true},
@@ -66,6 +71,7 @@ const TABS = {records: 'Records', partitions: 'Partitions', groups: 'Groups', se
 export function topic(name) {
   const tab = TABS[place().parameters.tab] ? place().parameters.tab : 'records';
   const facts = element('p.facts');
+  const notice = element('div');
   const parts = {
     records: () => new RecordList(name),
     partitions: () => partitionTable(),
@@ -76,7 +82,7 @@ export function topic(name) {
   return {
     title: name,
     element: element('div', {},
-      element('h1', {}, element('a', {href: link(['topics'])}, 'Topics'), ' / ', name), facts,
+      element('h1', {}, element('a', {href: link(['topics'])}, 'Topics'), ' / ', name), facts, notice,
       element('nav.tabs', {'aria-label': 'About this topic'}, Object.entries(TABS).map(([key, title]) =>
         element('a', {href: link(['topics', name], {tab: key}), 'aria-current': key === tab ? 'page' : null}, title))),
       part.element),
@@ -85,7 +91,8 @@ export function topic(name) {
       const described = await ask('topic', {name});
       const sizes = described.partitions.reduce((total, partition) => total + partition.sizeBytes, 0);
       const records = described.partitions.reduce((total, partition) => total + partition.end - partition.start, 0);
-      fill(facts, `${counted(described.partitions.length, 'partition')} · ${counted(records, 'record')} · ${bytes(sizes)}`);
+      fill(facts, `${counted(described.partitions.length, 'partition')} · ${counted(records, 'record')} · ${bytes(sizes)}${tieringFacts(described)}`);
+      fill(notice, tieringNotice(described));
       await part.show(described);
     },
   };
@@ -102,7 +109,14 @@ function partitionTable() {
     {title: 'End', value: one => one.end, show: one => count(one.exactEnd && BigInt(one.exactEnd)), number: true},
     {title: 'Size', value: one => one.sizeBytes, show: one => bytes(one.sizeBytes), number: true},
   ], {label: 'Partitions', sort: 'Partition'});
-  return {element: table.element, show: described => table.update(described.partitions)};
+  const tiering = tieringTable();
+  return {
+    element: element('div', {}, table.element, tiering.element),
+    show(described) {
+      table.update(described.partitions);
+      tiering.show(described);
+    },
+  };
 }
 
 function groupTable(name) {

@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 record OmittedBeans(List<String> types, List<String> names, String reason) {
     private static final Path FILE = Path.of("src/test/resources/omitted-mbeans.txt");
 
-    /** One for each type and name of each line. They match the keys of {@link BeanSnapshot#types}. */
+    /** One for each type and name that a Kafka without tiered storage has. They match the keys of {@link BeanSnapshot#types}. */
     static List<Pattern> patterns() {
-        return all().flatMap(line ->
+        return all().filter(line -> !line.reason.startsWith("with a store"))
+                .flatMap(line ->
                         line.types.stream().flatMap(type -> line.names.stream().map(name -> pattern(type, name))))
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterMoveJobRequest;
 import io.barnabas.protocol.message.AlterMoveJobResponse;
+import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.DescribeMoveJobRequest;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.move.EnumCodes;
@@ -17,11 +18,16 @@ public record MoveJobAdmin(Client client) {
     /** Call this first, because a broker of an earlier release hangs up on the other calls. */
     public void requireSupport() {
         for (var versions : client.cluster().versions(client.brokerIds()).values()) {
-            if (versions.supportedFeatures().stream()
-                    .noneMatch(feature -> feature.name().equals("barnabas.version"))) {
+            if (!hasOwnFeature(versions)) {
                 throw tooOld();
             }
         }
+    }
+
+    /** Whether a broker is of Barnabas, and newer than release 0.3.0. */
+    static boolean hasOwnFeature(ApiVersionsResponse versions) {
+        return versions.supportedFeatures().stream()
+                .anyMatch(feature -> feature.name().equals("barnabas.version"));
     }
 
     /** If a job with this task is running, it only gets the new rate. */

@@ -101,6 +101,11 @@ public final class PartitionReader implements RecordSource {
         return positions.get(partition).silenceMs();
     }
 
+    /** Whether the leader's last attempt to read a partition has failed at a disk or the object store. */
+    public boolean storageFails(TopicPartition partition) {
+        return positions.get(partition).storageFails();
+    }
+
     ReadPosition position(TopicPartition partition) {
         return positions.get(partition);
     }
@@ -251,8 +256,12 @@ public final class PartitionReader implements RecordSource {
     private boolean hasRecords(ReadPosition position, PartitionData data) {
         var error = ErrorCode.of(data.errorCode());
         if (error == ErrorCode.NONE) {
-            position.answered();
-            return data.records() != null && data.records().sizeBytes() > 0;
+            boolean hasRecords = data.records() != null && data.records().sizeBytes() > 0;
+            position.fetched(!hasRecords && position.offset() < data.highWatermark());
+            return hasRecords;
+        }
+        if (error == ErrorCode.KAFKA_STORAGE_ERROR) {
+            position.storageFailed();
         }
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             reset(position.partition());

@@ -25,6 +25,7 @@ final class ReadPosition {
     private long answerNanos;
     private WaitDeadline pause = WaitDeadline.now();
     private boolean isUnderWay;
+    private boolean storageFails;
 
     private ReadPosition(ClientClock clock, TopicPartition partition, long offset, long time) {
         this.clock = clock;
@@ -83,6 +84,25 @@ final class ReadPosition {
     void answered() {
         isUnderWay = false;
         answerNanos = clock.nanoTime();
+    }
+
+    /** The leader could not read the records. Until some come, its empty responses count as silence. */
+    void storageFailed() {
+        storageFails = true;
+    }
+
+    boolean storageFails() {
+        return storageFails;
+    }
+
+    /** @param mayBeDownloading whether the response is empty although the log goes on */
+    void fetched(boolean mayBeDownloading) {
+        storageFails &= mayBeDownloading;
+        if (storageFails) {
+            isUnderWay = false;
+        } else {
+            answered();
+        }
     }
 
     /** Ends the request for this position if the leader has not answered for it, and returns whether that is so. */

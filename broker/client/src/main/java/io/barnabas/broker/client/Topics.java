@@ -22,6 +22,9 @@ public final class Topics {
     /** The time with which {@link #offsets} returns the end of a partition. */
     public static final long LATEST = -1;
 
+    /** For the first offset on the leader's disk. Earlier records are in tiered storage. */
+    public static final long EARLIEST_LOCAL = -4;
+
     private final Client client;
     private final Map<String, MetadataResponseTopic> known = new HashMap<>();
 

@@ -521,6 +521,7 @@ class EnforcedAclsIT {
                 new StopMirrorRequest().brokerId(UNKNOWN_NODE));
         var ofClients = EnumSet.of(
                 ApiKey.NODE_REPORT,
+                ApiKey.DESCRIBE_TIERING,
                 ApiKey.ALTER_MIRROR,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,

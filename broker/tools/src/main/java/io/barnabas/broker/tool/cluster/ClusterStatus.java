@@ -7,8 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
+import io.barnabas.broker.client.TieringAdmin;
+import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.balance.MoveJobNotice;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.protocol.ApiException;
@@ -47,8 +50,21 @@ record ClusterStatus(
                 && last.get().nodes().stream().allMatch(ClusterState.Node::works)) {
             MoveJobNotice.sentence(call.client()).ifPresent(report::note);
             StrayReplica.notice(call.client()).ifPresent(report::note);
+            storeProblems(call.client()).forEach(report::note);
         }
         return code;
+    }
+
+    /** They do not change the exit code: scripts wait for it between restarts, and a restart may be the remedy. */
+    private static List<String> storeProblems(Client client) {
+        try {
+            return new TieringAdmin(client)
+                    .problems(client.brokerIds()).entrySet().stream()
+                            .map(problem -> "Broker " + problem.getKey() + ": " + Table.visible(problem.getValue()))
+                            .toList();
+        } catch (ApiException e) {
+            return List.of();
+        }
     }
 
     /** Returns the exit code. */

@@ -146,8 +146,10 @@ final class ConsumeCommand {
                 && unread.stream()
                         .allMatch(partition ->
                                 reader.silenceMs(partition) > call.client().retryMs())) {
-            throw new ApiException(
-                    ErrorCode.LEADER_NOT_AVAILABLE, unread + " could not be read to the end: no leader answers.");
+            var reason = unread.stream().anyMatch(reader::storageFails)
+                    ? "a disk or the object store fails."
+                    : "no leader answers.";
+            throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, unread + " could not be read to the end: " + reason);
         }
         return unread.isEmpty();
     }

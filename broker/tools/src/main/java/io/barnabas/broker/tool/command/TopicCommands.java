@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionSizes;
+import io.barnabas.broker.client.TieringAdmin;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Json;
@@ -160,17 +161,21 @@ final class TopicCommands {
                     end.get(id),
                     size(List.of(id), sizes));
         }
+        var answering = call.client().brokerIds().stream().filter(id -> !silent.contains(id));
+        var tiering = new TieringTables(new TieringAdmin(call.client()).describe(answering.toList(), name));
         if (call.wantsJson()) {
             Map<String, Object> whole = new LinkedHashMap<>();
             whole.put("topic", name);
             whole.put("id", topic.topicId());
             whole.put("partitions", table.maps());
+            tiering.addTo(whole);
             var text = new StringBuilder();
             Json.write(whole, text);
             call.out().println(text);
         } else {
             call.out().println("topic " + name + ", id " + topic.topicId() + "\n");
             table.lines().forEach(call.out()::println);
+            tiering.lines().forEach(call.out()::println);
         }
     }
 

@@ -1,0 +1,66 @@
+package io.barnabas.broker.client;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeTieringRequest;
+import io.barnabas.protocol.message.DescribeTieringResponse;
+import io.barnabas.protocol.message.DescribeTieringResponse.PartitionTiering;
+
+/** Asks brokers about tiered storage. Those of Apache Kafka and of older releases have nothing to say. */
+public record TieringAdmin(Client client) {
+    /** @param topic null for all */
+    public TieringReport describe(Collection<Integer> brokers, String topic) {
+        return ask(brokers, topic, Integer.MAX_VALUE);
+    }
+
+    /** By broker: its first problem with the store, and how many follow. */
+    public SortedMap<Integer, String> problems(Collection<Integer> brokers) {
+        return ask(brokers, null, 0).problems();
+    }
+
+    private TieringReport ask(Collection<Integer> brokers, String topic, int maxPartitions) {
+        var partitions = new TreeMap<TopicPartition, PartitionTiering>();
+        var problems = new TreeMap<Integer, String>();
+        var backupAges = LongStream.builder();
+        var requests = new TreeMap<Integer, DescribeTieringRequest>();
+        withApi(brokers)
+                .forEach(id -> requests.put(
+                        id, new DescribeTieringRequest().topic(topic).maxPartitions(maxPartitions)));
+        while (!requests.isEmpty()) {
+            SortedMap<Integer, DescribeTieringResponse> responses = client.askEach(requests.keySet(), requests::get);
+            responses.forEach((id, response) -> {
+                if (response.problem() != null) {
+                    problems.put(id, response.problem());
+                }
+                backupAges.add(response.backupAgeMs());
+                for (var described : response.topics()) {
+                    for (var partition : described.partitions()) {
+                        partitions.put(new TopicPartition(described.name(), partition.index()), partition);
+                        requests.get(id).afterTopic(described.name()).afterPartition(partition.index());
+                    }
+                }
+            });
+            responses
+                    .values()
+                    .removeIf(
+                            response -> !response.hasMore() || response.topics().isEmpty());
+            requests.keySet().retainAll(responses.keySet());
+        }
+        return new TieringReport(
+                partitions, problems, backupAges.build().filter(ms -> ms >= 0).min());
+    }
+
+    /** The others would close the connection. */
+    private List<Integer> withApi(Collection<Integer> brokers) {
+        return client.cluster().versions(brokers).entrySet().stream()
+                .filter(broker -> MoveJobAdmin.hasOwnFeature(broker.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.broker.tool.command;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.tier.TieredTopics;
+import io.barnabas.broker.tool.cluster.ClusterTool;
+import io.barnabas.broker.tool.command.MirrorPair.End;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The commands on a broker that tiers to a directory. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TieredCommandsIT {
+    private Path store;
+    private End cluster;
+    private TieredTopics topics;
+
+    @BeforeAll
+    void start(@TempDir Path home) throws Exception {
+        store = home.resolve("store");
+        cluster = End.start(home.resolve("logs"), MirrorPair.SOURCE_ID, TieredTopics.brokerSettings(store));
+        topics = new TieredTopics(cluster.servers());
+    }
+
+    @AfterAll
+    void stop() {
+        topics.close();
+        cluster.close();
+    }
+
+    private void upload(String topic) throws Exception {
+        topics.create(topic, TieredTopics.EAGER);
+        for (var lines : List.of("a\nb\n", "c\n")) {
+            cluster.write(topic, lines);
+            topics.awaitOnlyRemote(topic);
+        }
+    }
+
+    @Test
+    void describeAddsWhatIsWhereOnlyForATieredTopic() throws Exception {
+        upload("described");
+        cluster.done("topic create plain");
+
+        var text = cluster.done("topic describe described");
+        assertTrue(
+                text.matches("(?s).*LOCAL SIZE +REMOTE SIZE +LOCAL START +TIERED END +UPLOAD LAG\n.* 3 +3 .*"), text);
+        assertTrue(text.endsWith("The cluster has no backup.\n"), text);
+        var json = cluster.done("topic describe described --json");
+        assertTrue(json.contains("\"firstOffset\":0,\"endOffset\":3,"), json);
+        assertTrue(json.contains("\"localStart\":3,\"tieredEnd\":3,\"uploadLag\":0,\"problem\":null}]"), json);
+        assertFalse(cluster.done("topic describe plain").contains("backup"));
+        assertFalse(cluster.done("topic describe plain --json").contains("tiering"));
+    }
+
+    @Test
+    void consumeReadsWhatOnlyTheStoreHas() throws Exception {
+        upload("consumed");
+
+        assertEquals("a\nb\nc\n", cluster.read("consumed"));
+    }
+
+    @Test
+    @Tag("long")
+    void consumeFailsIfTheStoreHasLostRecordsAndStatusSaysWhy() throws Exception {
+        var others = TieredTopics.objects(store);
+        upload("lost");
+        for (var object : TieredTopics.objects(store)) {
+            if (!others.contains(object)) {
+                Files.delete(object);
+            }
+        }
+
+        cluster.refuses("consume lost", "a disk or the object store fails");
+        assertTrue(cluster.done("topic describe lost").contains(" lost-0: "));
+        var out = new ByteArrayOutputStream();
+        var printed = new PrintStream(out, true, StandardCharsets.UTF_8);
+        int code = ClusterTool.run(
+                List.of("status", "--bootstrap-server", cluster.servers()),
+                new LauncherInvocation(store, store, Map.of(), printed, printed, false));
+        var status = out.toString(StandardCharsets.UTF_8);
+        assertEquals(0, code, status);
+        assertTrue(status.contains("Broker 1: Cannot "), status);
+    }
+}
