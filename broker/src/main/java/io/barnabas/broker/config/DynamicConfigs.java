@@ -37,6 +37,7 @@ public final class DynamicConfigs {
             "num.replica.fetchers",
             "remote.log.manager.copier.thread.pool.size",
             "remote.log.manager.expiration.thread.pool.size",
+            "remote.log.manager.follower.thread.pool.size",
             "remote.log.reader.threads");
 
     /** These may be 0 in the file. At run time, 0 would lock out every client that could undo the change. */

@@ -38,7 +38,7 @@ final class TierRules {
         if (pending.isUrgent) {
             return true;
         }
-        if (settings.delaysUploads()) {
+        if (hasCopyLag(settings)) {
             return pending.hasStableSegment
                     && (reaches(pending.segmentAgeMs, settings.copyLagMs())
                             || reaches(pending.bytesAfterSegment, settings.copyLagBytes()));
@@ -47,6 +47,11 @@ final class TierRules {
                 || pending.isAwaited
                 || pending.stableBytes >= UploadWriter.MAX_BYTES
                 || pending.waitedMs >= uploadIntervalMs;
+    }
+
+    /** Two lags of -1 are as long as the local retention. If that is unlimited, Kafka never uploads. */
+    static boolean hasCopyLag(TierSettings settings) {
+        return settings.delaysUploads() || (settings.copyLagMs() < 0 && settings.copyLagBytes() < 0);
     }
 
     private static boolean reaches(long value, long limit) {

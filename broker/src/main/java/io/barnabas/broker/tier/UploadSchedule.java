@@ -52,7 +52,7 @@ final class UploadSchedule {
 
     void completeCuts() {
         var settings = replica.settings();
-        boolean mayUpload = !settings.copyDisabled() && !settings.delaysUploads();
+        boolean mayUpload = !settings.copyDisabled() && !TierRules.hasCopyLag(settings);
         List<BackupCut> ended;
         long reached;
         synchronized (this) {

@@ -348,7 +348,7 @@ final class ConfigsDecider {
         if (type == ResourceType.TOPIC
                 && isTiered(proposed)
                 && !isTiered(existing)
-                && !BarnabasVersion.TYPED_RECORDS.isEnabled(image)) {
+                && !BarnabasVersion.TIERED_STORAGE.isEnabled(image)) {
             return Refusal.invalidConfig("Tiered storage requires " + BarnabasVersion.FEATURE + " 1."
                     + " Upgrade every node, then raise the level with: barnabas cluster upgrade");
         }

@@ -280,9 +280,9 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
         if (timestampMs == LATEST_TIERED) {
             return pointer.hasRecords() ? withEpoch(log, pointer.endOffset() - 1) : TimestampOffset.NONE;
         }
-        return tier == null
-                ? TimestampOffset.NONE
-                : withEpoch(log, Math.max(pointer.endOffset(), log.view().logStartOffset()));
+        // As in Kafka, only a record that the client can read counts as pending.
+        long pending = Math.max(pointer.endOffset(), log.view().logStartOffset());
+        return tier != null && pending < limit ? withEpoch(log, pending) : TimestampOffset.NONE;
     }
 
     private static TimestampOffset withEpoch(PartitionLog log, long offset) {
