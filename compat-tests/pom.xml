@@ -195,6 +195,25 @@
             </configuration>
           </execution>
           <execution>
+            <!-- TieredStorage gives Kafka its LocalTieredStorage as a plugin. -->
+            <id>tiering-plugin</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/tiering</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-storage</artifactId>
+                  <version>${kafka.version}</version>
+                  <classifier>test-fixtures</classifier>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Kafka Connect and MirrorMaker, which run in their own JVMs. -->
             <id>connect</id>
             <phase>process-test-classes</phase>

@@ -89,7 +89,7 @@ final class BrokerConfigScenarios {
     }
 
     /** Tries a value. Ignores the message, because Kafka's contains names of exceptions. */
-    private static void tried(Session session, String resource, String key, String value) {
+    static void tried(Session session, String resource, String key, String value) {
         var error = alter(session, resource, key, SET, value);
         session.transcript().note(key + "=" + value + " of '" + resource + "': error " + error);
         if (error == 0) {

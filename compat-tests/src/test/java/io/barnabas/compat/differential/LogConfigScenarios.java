@@ -190,7 +190,7 @@ final class LogConfigScenarios {
                         + error.batchIndexErrorMessage().replaceAll("\\d{12,}", "<time>")));
     }
 
-    private static CreateTopicsRequestData create(String name, String... configs) {
+    static CreateTopicsRequestData create(String name, String... configs) {
         var topic = new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1);
         for (int i = 0; i < configs.length; i += 2) {
             topic.configs().add(new CreatableTopicConfig().setName(configs[i]).setValue(configs[i + 1]));
@@ -217,7 +217,7 @@ final class LogConfigScenarios {
     }
 
     /** Describes a config once it has this value. A Kafka broker applies a change a moment after the response. */
-    private static void describe(Session session, String topic, String key, String value) {
+    static void describe(Session session, String topic, String key, String value) {
         Session.await(
                 key + " of " + topic + " = " + value,
                 () -> described(session, topic, key).configs().get(0).value().equals(value));

@@ -124,7 +124,7 @@ final class OffsetScenarios {
         return MemoryRecords.withRecords(Compression.NONE, simple(time, values));
     }
 
-    private static ListOffsetsRequestData list(String topic, int partition, long timestamp) {
+    static ListOffsetsRequestData list(String topic, int partition, long timestamp) {
         var request = new ListOffsetsRequestData().setReplicaId(-1);
         request.topics()
                 .add(new ListOffsetsTopic()
@@ -135,7 +135,7 @@ final class OffsetScenarios {
         return request;
     }
 
-    private static OffsetForLeaderEpochRequestData epochs(String topic, int partition, int current, int epoch) {
+    static OffsetForLeaderEpochRequestData epochs(String topic, int partition, int current, int epoch) {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
         request.topics()
                 .add(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()

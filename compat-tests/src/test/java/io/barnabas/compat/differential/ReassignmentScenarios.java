@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Reassignments in a cluster with a single broker. */
 final class ReassignmentScenarios {
-    private static final int ABSENT = 78;
+    static final int ABSENT = 78;
 
     private ReassignmentScenarios() {}
 
@@ -65,7 +65,7 @@ final class ReassignmentScenarios {
         });
     }
 
-    private static void register(Session session) {
+    static void register(Session session) {
         DescribeClusterResponseData cluster =
                 session.quietly(new DescribeClusterRequestData().setEndpointType((byte) 2), 1);
         // Under this name the answer has barnabas.version too, without which no broker can register.
@@ -93,7 +93,7 @@ final class ReassignmentScenarios {
         assertEquals(0, response.errorCode());
     }
 
-    private static AlterPartitionReassignmentsRequestData alter(String topic, int partition, List<Integer> replicas) {
+    static AlterPartitionReassignmentsRequestData alter(String topic, int partition, List<Integer> replicas) {
         var asked = new AlterPartitionReassignmentsRequestData.ReassignablePartition()
                 .setPartitionIndex(partition)
                 .setReplicas(replicas);

@@ -92,6 +92,13 @@ public final class Session implements AutoCloseable {
         opened.add(toController);
     }
 
+    /** Opens a second session, which uses the controller listener. The caller closes it. */
+    Session ofController() {
+        var other = new Session(name, product, port, controllerPort);
+        other.useController();
+        return other;
+    }
+
     private Connection connectionFor(short apiKey) {
         boolean isControllers =
                 ApiMessageType.fromApiKey(apiKey).listeners().contains(ApiMessageType.ListenerType.CONTROLLER);
