@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -34,7 +35,7 @@ final class CommittedRecords {
 
     private boolean compacts;
 
-    private record Batch(long nextOffset, int leaderEpoch, long crc, int nodeId) {}
+    record Batch(long nextOffset, int leaderEpoch, long crc, int nodeId, int sizeBytes, long timestampMs) {}
 
     private record Seen(int leaderEpoch, long highWatermark) {}
 
@@ -117,27 +118,35 @@ final class CommittedRecords {
     }
 
     private static void checkOrder(int nodeId, Partition partition, LogView view) {
-        boolean inOrder = view.logStartOffset() <= view.lastStableOffset()
+        boolean inOrder = view.logStartOffset() <= view.localStartOffset()
+                && view.localStartOffset() <= view.lastStableOffset()
                 && view.lastStableOffset() <= view.highWatermark()
                 && view.highWatermark() <= view.logEndOffset();
         check(
                 inOrder,
                 partition,
                 nodeId,
-                "has log start " + view.logStartOffset() + ", last stable offset " + view.lastStableOffset()
-                        + ", high watermark " + view.highWatermark() + " and log end " + view.logEndOffset());
+                "has log start " + view.logStartOffset() + ", local start " + view.localStartOffset()
+                        + ", last stable offset " + view.lastStableOffset() + ", high watermark " + view.highWatermark()
+                        + " and log end " + view.logEndOffset());
     }
 
     private void compare(int nodeId, Partition partition, long from, LogView view) {
         var known = committed.computeIfAbsent(partition.id(), id -> new TreeMap<>());
-        long offset = Math.max(from, view.logStartOffset());
+        long offset = Math.max(from, view.localStartOffset());
         while (offset < view.highWatermark()) {
             long next = offset;
             for (var batch : new RecordBatches(read(partition, offset))) {
                 if (batch.nextOffset() > view.highWatermark()) {
                     break;
                 }
-                var here = new Batch(batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc(), nodeId);
+                var here = new Batch(
+                        batch.nextOffset(),
+                        batch.partitionLeaderEpoch(),
+                        batch.crc(),
+                        nodeId,
+                        batch.sizeBytes(),
+                        batch.maxTimestamp());
                 var there = known.putIfAbsent(batch.baseOffset(), here);
                 check(
                         there == null
@@ -173,6 +182,11 @@ final class CommittedRecords {
             // The disk has failed, or the process is dying.
             return ByteBuffer.allocate(0);
         }
+    }
+
+    /** The batches that are certainly committed, by their base offsets. */
+    NavigableMap<Long, Batch> of(TopicIdPartition partition) {
+        return committed.computeIfAbsent(partition, id -> new TreeMap<>());
     }
 
     /** The offset after the last record that is certainly committed. */

@@ -81,8 +81,13 @@ final class PartitionHistory {
     long deleteSome(Random random) {
         var known = knownOffsets();
         long offset = known.isEmpty() ? 0 : known.get(random.nextInt(known.size()));
-        deletedBelow = Math.max(deletedBelow, offset);
+        allowDeletion(offset);
         return offset;
+    }
+
+    /** The records before this offset may be missing from now on. */
+    void allowDeletion(long offset) {
+        deletedBelow = Math.max(deletedBelow, offset);
     }
 
     /** The offset after the last record that a client knows. */

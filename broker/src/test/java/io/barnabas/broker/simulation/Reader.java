@@ -1,25 +1,17 @@
 package io.barnabas.broker.simulation;
 
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.AbortedTransactions;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
-import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatches;
 
 /** Reads one partition from its first record on, and checks the records against the history of the partition. */
 final class Reader extends PartitionClient {
-    /** The first version that has topic ids. */
-    private static final int VERSION = 13;
-
-    private static final int LIST_VERSION = 8;
-    private static final long EARLIEST = -2;
     private static final long MAX_PAUSE_MS = 100;
 
     private final boolean untilEnd;
@@ -70,24 +62,12 @@ final class Reader extends PartitionClient {
             return;
         }
         asked = true;
-        var request = new FetchRequest()
-                .replicaId(-1)
-                .maxWaitMs(untilEnd ? 0 : (int) events.between(0, 500))
-                .minBytes((int) events.between(0, 200))
-                .maxBytes(1 << 20)
-                .isolationLevel((byte) (transactions == null ? 0 : 1))
-                .sessionEpoch(-1);
-        var topic = new FetchRequest.FetchTopic().topicId(target.topicId());
-        topic.partitions()
-                .add(new FetchRequest.FetchPartition()
-                        .partition(target.partition())
-                        .currentLeaderEpoch(leaderEpoch())
-                        .lastFetchedEpoch(-1)
-                        .logStartOffset(-1)
-                        .fetchOffset(offset)
-                        .partitionMaxBytes((int) events.between(1, 2_000)));
-        request.topics().add(topic);
-        this.<FetchResponse>call(request, VERSION, response -> {
+        int maxWaitMs = untilEnd ? 0 : (int) events.between(0, 500);
+        int minBytes = (int) events.between(0, 200);
+        var request = target.fetch(leaderEpoch(), offset, (int) events.between(1, 2_000), transactions != null)
+                .maxWaitMs(maxWaitMs)
+                .minBytes(minBytes);
+        this.<FetchResponse>call(request, Target.FETCH_VERSION, response -> {
             asked = false;
             if (!done) {
                 answered(response.responses().get(0).partitions().get(0));
@@ -134,15 +114,8 @@ final class Reader extends PartitionClient {
     /** Continues with the first record of the log, which may have been deleted in part, or have lost its end. */
     private void findBeginning() {
         asked = true;
-        var request = new ListOffsetsRequest().replicaId(-1);
-        request.topics()
-                .add(new ListOffsetsRequest.ListOffsetsTopic()
-                        .name(target.topic())
-                        .partitions(List.of(new ListOffsetsRequest.ListOffsetsPartition()
-                                .partitionIndex(target.partition())
-                                .currentLeaderEpoch(leaderEpoch())
-                                .timestamp(EARLIEST))));
-        this.<ListOffsetsResponse>call(request, LIST_VERSION, response -> {
+        var request = target.listOffsets(leaderEpoch(), Target.EARLIEST);
+        this.<ListOffsetsResponse>call(request, Target.LIST_VERSION, response -> {
             asked = false;
             var part = response.topics().get(0).partitions().get(0);
             var error = ErrorCode.of(part.errorCode());

@@ -13,11 +13,17 @@ final class RecordDeleter extends PartitionClient {
 
     private int left;
     private boolean asked;
+    private long deletedBelow;
 
     /** @param deletions how many requests must succeed */
     RecordDeleter(SimulatedCluster cluster, Target target, int deletions) {
         super(cluster, "deletions of " + target.history(), target);
         this.left = deletions;
+    }
+
+    /** The highest offset for which a request has succeeded. */
+    long deletedBelow() {
+        return deletedBelow;
     }
 
     @Override
@@ -55,6 +61,9 @@ final class RecordDeleter extends PartitionClient {
             log(error + " before " + offset);
             if (error == ErrorCode.NONE || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
                 left--;
+            }
+            if (error == ErrorCode.NONE) {
+                deletedBelow = Math.max(deletedBelow, offset);
             }
             moveOn(error);
         });

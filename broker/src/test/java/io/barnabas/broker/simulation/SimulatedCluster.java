@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 
@@ -26,9 +27,11 @@ final class SimulatedCluster {
     private final SimulatedNetwork network;
     private final SimulatedQuorum quorum;
     private final List<SimulatedMachine> machines = new ArrayList<>();
+    private final Map<String, String> settings;
     private final IntFunction<BrokerConfig> configs;
     private final Crashes crashes;
     private final CommittedRecords committed = new CommittedRecords();
+    private final List<Runnable> checks = new ArrayList<>();
     private final OldMetadata oldMetadata;
     private final NetworkFaults networkFaults;
     private final boolean durable;
@@ -56,7 +59,8 @@ final class SimulatedCluster {
         this.network = network;
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();
         this.quorum = new SimulatedQuorum(network, nodeIds);
-        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, settings);
+        this.settings = new HashMap<>(settings);
+        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, this.settings);
         nodeIds.forEach(id -> machines.add(new SimulatedMachine(network, quorum, configs.apply(id))));
         this.crashes = new Crashes(minInsyncReplicas);
         this.durable = durable;
@@ -150,11 +154,24 @@ final class SimulatedCluster {
         return machines.get(nodeId - 1);
     }
 
+    List<SimulatedMachine> machines() {
+        return machines;
+    }
+
+    CommittedRecords committed() {
+        return committed;
+    }
+
+    /** Adds a check that runs after each event in which a node has done something. */
+    void alwaysCheck(Runnable check) {
+        checks.add(check);
+    }
+
     SimulatedNetwork network() {
         return network;
     }
 
-    private SimulatedMachine any() {
+    SimulatedMachine any() {
         return machines.get(events.random().nextInt(machines.size()));
     }
 
@@ -168,6 +185,24 @@ final class SimulatedCluster {
                 && machines.stream().allMatch(machine -> machine.node().isServing())) {
             oldMetadata.restore(newestImage());
         }
+    }
+
+    /**
+     * Restarts all nodes with the first batches of the metadata, and has them give up the rest for good. Precondition: all
+     * nodes run, and have followed the metadata further than that.
+     */
+    void abandonMetadata(int length) {
+        var eras = machines.stream()
+                .map(machine -> machine.node().storedPosition().orElseThrow().era())
+                .distinct();
+        settings.put(HistoryCheck.ABANDON, eras.collect(Collectors.joining(",")));
+        events.log("quorum: only a backup with " + length + " batches is left");
+        killAll();
+        for (var machine : machines) {
+            machine.configure(configs.apply(machine.nodeId()));
+            machine.node().forgetMetadata(MetadataImage.EMPTY);
+        }
+        quorum.restore(length);
     }
 
     private void killAll() {
@@ -370,6 +405,9 @@ final class SimulatedCluster {
             }
         }
         oldMetadata.check();
+        if (hasChanged) {
+            checks.forEach(Runnable::run);
+        }
         if (hasChanged && !mayHaveLost()) {
             committed.checkInSync(newestImage(), id -> machine(id).node());
         }

@@ -14,7 +14,7 @@ final class SimulatedMachine {
     private final SimulatedNetwork network;
     private final EventQueue events;
     private final SimulatedQuorum quorum;
-    private final BrokerConfig config;
+    private BrokerConfig config;
     /** Needed after every event; the config would parse it each time. */
     private final int nodeId;
 
@@ -76,6 +76,11 @@ final class SimulatedMachine {
                 }
             });
         }
+    }
+
+    /** For the next start of the node. */
+    void configure(BrokerConfig next) {
+        config = next;
     }
 
     /** Starts the node again after a random time. */

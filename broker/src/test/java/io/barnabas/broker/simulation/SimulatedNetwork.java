@@ -45,6 +45,8 @@ final class SimulatedNetwork {
     private SimulatedNetwork source;
 
     private int foreignFetchVersion = ApiKey.FETCH.highestVersion();
+    /** Null if the nodes have none. */
+    private SimulatedStore store;
 
     private record Way(int from, int to) {}
 
@@ -80,6 +82,16 @@ final class SimulatedNetwork {
     /** The version in which a process sends a request to a node of this network. */
     int versionFor(SimulatedProcess client, ApiKey api) {
         return api == ApiKey.FETCH && idOf(client) == FOREIGN ? foreignFetchVersion : api.highestVersion();
+    }
+
+    /** The object store of the nodes; null if they have none. */
+    SimulatedStore store() {
+        return store;
+    }
+
+    /** Call this before a node starts. */
+    void reach(SimulatedStore objectStore) {
+        store = objectStore;
     }
 
     SimulatedNetwork source() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -271,12 +272,14 @@ final class SimulatedNode {
 
     /** How far the disk says that this broker has followed the metadata; 0 if it does not say. */
     long storedIndex() {
+        return storedPosition().map(MetadataPosition::index).orElse(0L);
+    }
+
+    Optional<MetadataPosition> storedPosition() {
         try {
-            return MetadataPosition.read(disk, LOG_DIR)
-                    .map(MetadataPosition::index)
-                    .orElse(0L);
+            return MetadataPosition.read(disk, LOG_DIR);
         } catch (IOException e) {
-            return 0;
+            return Optional.empty();
         }
     }
 

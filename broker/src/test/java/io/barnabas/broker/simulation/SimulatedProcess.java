@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.BrokerEnvironment;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.job.IoJobExecutor;
@@ -25,6 +26,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
 
@@ -54,6 +56,9 @@ final class SimulatedProcess implements BrokerEnvironment {
     private boolean alive = true;
     private boolean paused;
     private boolean ran;
+    /** The pool whose task runs now; null if there is none. */
+    private SimulatedPool running;
+
     private SimulatedListener listener;
     private SimulatedListener controllerListener;
 
@@ -166,6 +171,13 @@ final class SimulatedProcess implements BrokerEnvironment {
         events.afterNs(events.between(0, maxNs), () -> run(task));
     }
 
+    /** Stands for a call that blocks: the next task of the calling pool begins so much later. */
+    void block(long ns) {
+        if (running != null) {
+            running.blockedUntilNs = Math.max(running.blockedUntilNs, events.nanoTime()) + ns;
+        }
+    }
+
     /** A new thread for a connection. */
     Executor newThread() {
         return new SerialExecutor(this::soon);
@@ -219,7 +231,19 @@ final class SimulatedProcess implements BrokerEnvironment {
     }
 
     private final class SimulatedPool implements Threads.Pool {
-        private final SerialExecutor thread = new SerialExecutor(task -> soon(maxDiskNs, task));
+        private final SerialExecutor thread = new SerialExecutor(this::runWhenFree);
+        private long blockedUntilNs;
+
+        private void runWhenFree(Runnable task) {
+            long blockedNs = Math.max(0, blockedUntilNs - events.nanoTime());
+            events.afterNs(
+                    blockedNs + events.between(0, maxDiskNs),
+                    () -> run(() -> {
+                        running = this;
+                        task.run();
+                        running = null;
+                    }));
+        }
 
         @Override
         public void execute(Runnable task) {
@@ -256,6 +280,11 @@ final class SimulatedProcess implements BrokerEnvironment {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public Optional<ObjectStore> objectStore(BrokerConfig config) {
+        return Optional.ofNullable(network.store()).map(store -> store.connect(this));
     }
 
     @Override

@@ -3,7 +3,10 @@ package io.barnabas.broker.simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.FetchRequest;
+import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.wire.RecordBytes;
@@ -12,6 +15,46 @@ import io.barnabas.protocol.wire.RecordBytes;
 record Target(String topic, Uuid topicId, int partition, PartitionHistory history) {
     /** The first version that has topic ids. */
     static final int PRODUCE_VERSION = 13;
+    /** Likewise. */
+    static final int FETCH_VERSION = 13;
+
+    static final int LIST_VERSION = 8;
+    static final long EARLIEST = -2;
+
+    TopicIdPartition id() {
+        return new TopicIdPartition(topicId, topic, partition);
+    }
+
+    FetchRequest fetch(int leaderEpoch, long offset, int maxBytes, boolean readsCommitted) {
+        var request = new FetchRequest()
+                .replicaId(-1)
+                .maxBytes(1 << 20)
+                .isolationLevel((byte) (readsCommitted ? 1 : 0))
+                .sessionEpoch(-1);
+        var fetched = new FetchRequest.FetchTopic().topicId(topicId);
+        fetched.partitions()
+                .add(new FetchRequest.FetchPartition()
+                        .partition(partition)
+                        .currentLeaderEpoch(leaderEpoch)
+                        .lastFetchedEpoch(-1)
+                        .logStartOffset(-1)
+                        .fetchOffset(offset)
+                        .partitionMaxBytes(maxBytes));
+        request.topics().add(fetched);
+        return request;
+    }
+
+    ListOffsetsRequest listOffsets(int leaderEpoch, long timestampMs) {
+        var request = new ListOffsetsRequest().replicaId(-1);
+        request.topics()
+                .add(new ListOffsetsRequest.ListOffsetsTopic()
+                        .name(topic)
+                        .partitions(List.of(new ListOffsetsRequest.ListOffsetsPartition()
+                                .partitionIndex(partition)
+                                .currentLeaderEpoch(leaderEpoch)
+                                .timestamp(timestampMs))));
+        return request;
+    }
 
     /** @param producerId −1 for a producer that is not idempotent */
     ProduceRequest produce(long nowMs, short acks, long producerId, short epoch, int sequence, List<String> values) {
@@ -32,6 +75,10 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
 
     private ProduceRequest produce(long nowMs, short acks, RecordBatchBuilder batch, List<String> values) {
         values.forEach(value -> batch.append(nowMs, null, value.getBytes(StandardCharsets.UTF_8)));
+        return produce(acks, batch);
+    }
+
+    ProduceRequest produce(short acks, RecordBatchBuilder batch) {
         var request = new ProduceRequest().acks(acks).timeoutMs(30_000);
         var data = new ProduceRequest.TopicProduceData().name(topic).topicId(topicId);
         data.partitionData()

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
@@ -10,6 +13,7 @@ final class TopicCreator extends SimulatedClient {
     private final int partitions;
     private final int replicas;
     private final Runnable whenCreated;
+    private Map<String, String> configs = Map.of();
     private boolean done;
 
     TopicCreator(SimulatedCluster cluster, String topic, int partitions, Runnable whenCreated) {
@@ -22,6 +26,11 @@ final class TopicCreator extends SimulatedClient {
         this.partitions = partitions;
         this.replicas = replicas;
         this.whenCreated = whenCreated;
+    }
+
+    TopicCreator with(Map<String, String> topicConfigs) {
+        configs = new TreeMap<>(topicConfigs);
+        return this;
     }
 
     @Override
@@ -37,6 +46,10 @@ final class TopicCreator extends SimulatedClient {
                         .name(topic)
                         .numPartitions(partitions)
                         .replicationFactor((short) replicas));
+        configs.forEach((name, value) -> request.topics()
+                .get(0)
+                .configs()
+                .add(new CreateTopicsRequest.CreatableTopicConfig().name(name).value(value)));
         this.<CreateTopicsResponse>call(request, 7, response -> {
             var error = ErrorCode.of(response.topics().get(0).errorCode());
             log(error.toString());

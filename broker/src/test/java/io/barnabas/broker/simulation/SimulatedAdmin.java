@@ -1,0 +1,134 @@
+package io.barnabas.broker.simulation;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
+import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
+import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
+import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.protocol.message.ProduceResponse;
+import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/** Sends single requests for a test that waits for them. It repeats each until it gets the answer that it needs. */
+final class SimulatedAdmin {
+    private static final byte TOPIC = 2;
+    private static final long MAX_PAUSE_MS = 100;
+
+    private final SimulatedTime time;
+    private final SimulatedCluster cluster;
+
+    SimulatedAdmin(SimulatedTime time, SimulatedCluster cluster) {
+        this.time = time;
+        this.cluster = cluster;
+    }
+
+    /** @param node is negative while there is none to ask */
+    <R extends ApiMessage> R ask(IntSupplier node, Supplier<ApiMessage> request, int version, Predicate<R> isFinal) {
+        var answers = new ArrayList<R>();
+        time.poll("a request is answered as it should be", () -> {
+            var connection = node.getAsInt() < 0 ? null : cluster.connect(node.getAsInt());
+            if (connection == null) {
+                return false;
+            }
+            Optional<R> answer = time.result(
+                    "a node answers",
+                    done -> connection.<R>send(
+                            request.get(), version, (response, failure) -> done.accept(Optional.ofNullable(response))));
+            connection.end();
+            if (answer.isPresent() && !isFinal.test(answer.get())) {
+                time.events().log("admin: " + answer.get());
+                time.passUpTo(MAX_PAUSE_MS);
+                return false;
+            }
+            answer.ifPresent(answers::add);
+            return answer.isPresent();
+        });
+        return answers.get(0);
+    }
+
+    void configure(WatchedTopic topic, Map<String, String> configs) {
+        time.events().log("admin: " + topic.name() + " gets " + new TreeMap<>(configs));
+        var resource = new IncrementalAlterConfigsRequest.AlterConfigsResource()
+                .resourceType(TOPIC)
+                .resourceName(topic.name());
+        new TreeMap<>(configs).forEach((name, value) -> resource.configs()
+                .add(new IncrementalAlterConfigsRequest.AlterableConfig()
+                        .name(name)
+                        .value(value)));
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(resource);
+        this.<IncrementalAlterConfigsResponse>ask(
+                () -> SimulatedNetwork.OUTSIDE,
+                () -> request,
+                1,
+                response -> response.responses().get(0).errorCode() == ErrorCode.NONE.code());
+    }
+
+    /** Returns when only these replicas are left. */
+    void reassign(WatchedTopic topic, Integer... replicas) {
+        var wanted = List.of(replicas);
+        time.events().log("admin: " + topic.name() + " moves to " + wanted);
+        var request = new AlterPartitionReassignmentsRequest().timeoutMs(30_000);
+        request.topics()
+                .add(new AlterPartitionReassignmentsRequest.ReassignableTopic()
+                        .name(topic.name())
+                        .partitions(List.of(
+                                new AlterPartitionReassignmentsRequest.ReassignablePartition().replicas(wanted))));
+        this.<AlterPartitionReassignmentsResponse>ask(
+                () -> SimulatedNetwork.OUTSIDE,
+                () -> request,
+                1,
+                response -> response.errorCode() == ErrorCode.NONE.code()
+                        && response.responses().get(0).partitions().get(0).errorCode() == ErrorCode.NONE.code());
+        time.poll("the reassignment ends", () -> topic.image().replicas().equals(wanted));
+    }
+
+    /** Writes one record of an idempotent producer to all in-sync replicas, and returns its offset. */
+    long write(WatchedTopic topic, long producerId, int sequence, String key, String value) {
+        var response = this.<ProduceResponse>ask(
+                topic::leader,
+                () -> topic.target()
+                        .produce(
+                                (short) -1,
+                                new RecordBatchBuilder()
+                                        .producer(producerId, (short) 0, sequence)
+                                        .append(time.events().nowMs(), bytes(key), bytes(value))),
+                Target.PRODUCE_VERSION,
+                answer -> {
+                    var error = ErrorCode.of(part(answer).errorCode());
+                    topic.history()
+                            .check(
+                                    error != ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                                    "has forgotten batch " + sequence + " of producer " + producerId);
+                    return error == ErrorCode.NONE;
+                });
+        return part(response).baseOffset();
+    }
+
+    /** Like the other {@code write}, for a record without a key that the partition's history must know. */
+    long write(WatchedTopic topic, long producerId, int sequence) {
+        var value = "producer " + producerId + "-" + sequence;
+        topic.history().sent(value, true);
+        long offset = write(topic, producerId, sequence, null, value);
+        topic.history().acknowledged(value, offset);
+        return offset;
+    }
+
+    private static ProduceResponse.PartitionProduceResponse part(ProduceResponse response) {
+        return response.responses().get(0).partitionResponses().get(0);
+    }
+
+    private static byte[] bytes(String text) {
+        return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+    }
+}

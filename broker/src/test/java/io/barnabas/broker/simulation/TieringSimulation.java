@@ -1,0 +1,134 @@
+package io.barnabas.broker.simulation;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+
+import io.barnabas.harness.RotationShare;
+import io.barnabas.harness.SeedRange;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * Runs a tiered topic beside a plain one, with a store that fails in every way. It checks what decision 52 says must hold.
+ * A seed determines the scenario, its timing and its faults. The README of this module has the command for many seeds.
+ */
+class TieringSimulation {
+    private static final int FEW = 2 * Scenario.values().length;
+    private static final int MANY = 10_000;
+    /** For a scenario that needs no certain size: one node, and sometimes three. */
+    private static final int ANY = 0;
+
+    /** The scenarios, with the number of nodes. */
+    @SuppressWarnings("ImmutableEnumChecker") // The scripts are static methods.
+    private enum Scenario {
+        KILLS_AT_CALLS(ANY, StoreScenarios::killsAtCalls),
+        DEPOSED_LEADER(3, StoreScenarios::deposedLeader),
+        LATE_ABORTS(ANY, StoreScenarios::lateAborts),
+        STORE_IS_DOWN(ANY, StoreScenarios::storeIsDown),
+        LOST_OBJECT(1, StoreScenarios::lostObject),
+        MANY_UPLOADS(1, StoreScenarios::manyUploads),
+        SHARE_GROUP(ANY, StoreScenarios::shareGroup),
+        NEW_REPLICAS(3, ReplicaScenarios::newReplicas),
+        RETRY_AT_THE_TIERED_END(3, ReplicaScenarios::retryAtTheTieredEnd),
+        UNCLEAN_ELECTIONS(3, ReplicaScenarios::uncleanElections),
+        POWER_LOSS(1, ReplicaScenarios::powerLoss),
+        METADATA_FROM_BACKUP(ANY, ReplicaScenarios::metadataFromBackup),
+        DELETE_RECORDS(ANY, DeletionScenarios::deleteRecords),
+        RETENTION_BY_TIME(ANY, DeletionScenarios::retentionByTime),
+        RETENTION_BY_SIZE(ANY, DeletionScenarios::retentionBySize),
+        OFF_AND_ON(ANY, DeletionScenarios::offAndOn),
+        TOPIC_DELETION(ANY, DeletionScenarios::topicDeletion),
+        COMPACTED_AND_REBUILT(3, CompactionScenarios::rebuiltFromTheStore);
+
+        private final int size;
+        private final Predicate<TieringRun> script;
+
+        Scenario(int size, Predicate<TieringRun> script) {
+            this.size = size;
+            this.script = script;
+        }
+
+        /** The system property {@code scenario} gives all seeds the same one. */
+        static Scenario of(long seed) {
+            var only = System.getProperty("scenario");
+            return only != null ? valueOf(only) : values()[Math.floorMod(seed, values().length)];
+        }
+    }
+
+    /** @param arose whether the situation that the scenario is about really came about */
+    private record Outcome(Scenario scenario, boolean arose, long fingerprint) {}
+
+    @Test
+    void tieringLosesNothing() {
+        assertScenariosArise(run(SeedRange.of(1, FEW)));
+    }
+
+    @Test
+    @Tag("long")
+    void tieringLosesNothingWithManySeeds() {
+        var outcomes = run(SeedRange.many(FEW + 1, MANY, FEW));
+        // With the few new seeds of CI, a scenario may stay away by chance. The fixed seeds show that it arises.
+        if (RotationShare.current().isEmpty()) {
+            assertScenariosArise(outcomes);
+        }
+    }
+
+    @Test
+    void theSameSeedGivesTheSameRun() {
+        SeedRange.of(Scenario.NEW_REPLICAS.ordinal(), 1).stream()
+                .forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
+    }
+
+    private static Collection<Outcome> run(SeedRange seeds) {
+        var outcomes = new ConcurrentLinkedQueue<Outcome>();
+        Seeds.run(seeds, seed -> outcomes.add(run(seed)));
+        return outcomes;
+    }
+
+    private static void assertScenariosArise(Collection<Outcome> outcomes) {
+        if (Long.getLong("seed") != null) {
+            return;
+        }
+        var rare = new ArrayList<String>();
+        for (var scenario : Scenario.values()) {
+            var runs = outcomes.stream()
+                    .filter(outcome -> outcome.scenario == scenario)
+                    .toList();
+            long arose = runs.stream().filter(Outcome::arose).count();
+            var tally = scenario + " arose in " + arose + " of " + runs.size() + " runs";
+            System.out.println(tally);
+            if (2 * arose < runs.size()) {
+                rare.add(tally);
+            }
+        }
+        assertEquals(List.of(), rare);
+    }
+
+    private static Outcome run(long seed) {
+        boolean only = Long.getLong("seed") != null;
+        var scenario = Scenario.of(seed);
+        var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
+        try (var failures = new UnexpectedFailures(!only)) {
+            int size = scenario.size != ANY ? scenario.size : events.chance(0.35) ? 3 : 1;
+            boolean arose = scenario.script.test(new TieringRun(new SimulatedTime(events, failures), size, Map.of()));
+            if (only) {
+                System.out.println(events.history());
+            }
+            return new Outcome(scenario, arose, events.fingerprint());
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError(
+                    scenario + " failed with seed " + seed + ". Run it again with: ./mvnw -pl broker -am test"
+                            + " -Dtest=TieringSimulation#tieringLosesNothing"
+                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=\"-Dseed=" + seed
+                            + " -Dscenario=" + scenario + "\"\n"
+                            + events.history(),
+                    e);
+        }
+    }
+}
