@@ -15,6 +15,7 @@ import io.barnabas.broker.partition.RemoteLogs;
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.broker.tier.TierCounts.TierCount;
+import io.barnabas.metadata.image.NewestBackup;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.Throttle;
@@ -105,7 +106,9 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
 
     /** Empty if the cluster has no backup. */
     public OptionalLong newestBackupMs() {
-        return OptionalLong.empty();
+        return context.image().get().tiers().newestBackup().stream()
+                .mapToLong(NewestBackup::timeMs)
+                .findAny();
     }
 
     public PartCache cache() {
