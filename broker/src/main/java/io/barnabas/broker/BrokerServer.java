@@ -176,8 +176,15 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        diskReporter = parts.add(
-                new DiskReporter(config, lifecycle::epoch, logs, controller, timer, environment.clock(), readers));
+        diskReporter = parts.add(new DiskReporter(
+                config,
+                lifecycle::epoch,
+                logs,
+                tier::newReplicaBytes,
+                controller,
+                timer,
+                environment.clock(),
+                readers));
         handlers = BrokerHandlers.forClients(
                 context,
                 logs,

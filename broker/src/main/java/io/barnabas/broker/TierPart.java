@@ -12,6 +12,7 @@ import io.barnabas.broker.tier.TierCounts;
 import io.barnabas.broker.tier.TierManager;
 import io.barnabas.broker.tier.TierSeries;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.remote.IndexCache;
 import io.barnabas.storage.store.LogStore;
 
@@ -75,6 +76,14 @@ final class TierPart implements AutoCloseable {
                 .map(TierSeries::new)
                 .map(TierSeries::ownFamilies)
                 .orElse(List.of()));
+    }
+
+    /** −1 unless this broker leads this tiered partition. */
+    long newReplicaBytes(TopicPartition partition) {
+        return existing()
+                .flatMap(tiers -> tiers.leader(partition))
+                .map(leader -> leader.replica().newReplicaBytes())
+                .orElse(-1L);
     }
 
     /** What the health checks say about the store; empty if all works. */

@@ -14,7 +14,6 @@ import io.barnabas.broker.planner.BrokerState;
 import io.barnabas.broker.planner.ClusterLayout;
 import io.barnabas.broker.planner.DiskLimits;
 import io.barnabas.broker.planner.PartitionMove;
-import io.barnabas.broker.planner.PartitionState;
 import io.barnabas.broker.planner.ReassignmentPlan;
 import io.barnabas.broker.planner.ReassignmentPlanner;
 import io.barnabas.metadata.image.MoveCause;
@@ -93,12 +92,7 @@ record BalanceRound(
         var partitions = now.partitions(name -> cause != MoveCause.DISK || canRelieve(name, sources, now));
         if (cause == MoveCause.REPAIR) {
             partitions.replaceAll(each -> isInTheWay(each.id(), sources, now)
-                    ? new PartitionState(
-                            each.topic(),
-                            each.index(),
-                            now.partition(each.id()).oldReplicas(),
-                            each.inSync(),
-                            each.bytes())
+                    ? each.on(now.partition(each.id()).oldReplicas())
                     : each);
         }
         return new ClusterLayout(brokers, partitions);

@@ -116,7 +116,8 @@ record BalanceSituation(
                             partition.partition(),
                             partition.targetReplicas(),
                             partition.isr(),
-                            disks.size(name, partition)));
+                            disks.size(name, partition),
+                            disks.copySize(name, partition)));
                 }
             }
         }

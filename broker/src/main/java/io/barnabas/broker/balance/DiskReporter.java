@@ -7,11 +7,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageRequest.LogDirUsage;
@@ -36,6 +38,7 @@ public final class DiskReporter implements AutoCloseable {
     private final BrokerConfig config;
     private final LongSupplier brokerEpoch;
     private final LogStore logs;
+    private final ToLongFunction<TopicPartition> newReplicaBytes;
     private final ControllerChannel controller;
     private final Timer timer;
     private final Clock clock;
@@ -53,12 +56,14 @@ public final class DiskReporter implements AutoCloseable {
     /**
      * Creates a reporter that waits for {@link #start}.
      *
+     * @param newReplicaBytes what a new replica copies of a tiered partition that this broker leads; −1 for others
      * @param background asks the file systems, which may take long
      */
     public DiskReporter(
             BrokerConfig config,
             LongSupplier brokerEpoch,
             LogStore logs,
+            ToLongFunction<TopicPartition> newReplicaBytes,
             ControllerChannel controller,
             Timer timer,
             Clock clock,
@@ -66,6 +71,7 @@ public final class DiskReporter implements AutoCloseable {
         this.config = config;
         this.brokerEpoch = brokerEpoch;
         this.logs = logs;
+        this.newReplicaBytes = newReplicaBytes;
         this.controller = controller;
         this.timer = timer;
         this.clock = clock;
@@ -151,7 +157,8 @@ public final class DiskReporter implements AutoCloseable {
                         .replicas()
                         .add(new ReplicaUsage()
                                 .partition(log.partition().partition())
-                                .sizeBytes(log.view().sizeBytes()));
+                                .sizeBytes(log.view().sizeBytes())
+                                .newReplicaBytes(newReplicaBytes.applyAsLong(log.partition())));
             }
         }
         var disk = directory.disk();

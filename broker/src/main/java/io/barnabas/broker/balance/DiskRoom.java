@@ -73,7 +73,7 @@ final class DiskRoom {
      */
     Optional<List<Uuid>> reserve(PartitionMove move, int percent) {
         var partition = now.partition(move.partition());
-        long bytes = Math.max(0, now.disks().size(move.partition(), partition));
+        long bytes = Math.max(0, now.disks().copySize(move.partition(), partition));
         var chosen = new HashMap<Integer, ReportedDirectory>();
         for (int id : move.added()) {
             if (now.disks().isKnown(id) && !partition.replicas().contains(id)) {

@@ -114,7 +114,7 @@ final class MoverRules {
     }
 
     private long noteSize(TopicPartition name) {
-        return sizes.merge(name, Math.max(0, disks.size(name, now.partition(name))), Math::max);
+        return sizes.merge(name, Math.max(0, disks.copySize(name, now.partition(name))), Math::max);
     }
 
     private ReassignmentTracker.News look(MetadataImage image, BalanceSettings settings, long nowMs) {

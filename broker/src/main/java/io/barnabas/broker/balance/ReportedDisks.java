@@ -26,7 +26,11 @@ final class ReportedDisks {
             Uuid id, long device, boolean cordoned, DiskSpace space, Map<TopicPartition, Long> sizes) {}
 
     /** The fullest directory comes first. */
-    private record DiskReport(List<ReportedDirectory> directories, long metadataIndex, long measuredMs) {}
+    private record DiskReport(
+            List<ReportedDirectory> directories,
+            Map<TopicPartition, Long> newReplicaBytes,
+            long metadataIndex,
+            long measuredMs) {}
 
     void report(DiskUsageRequest report) {
         var directories = report.logDirs().stream()
@@ -35,8 +39,22 @@ final class ReportedDisks {
                 .sorted(Comparator.comparingDouble(
                         directory -> -directory.space().usedPercent()))
                 .toList();
-        reports.put(report.brokerId(), new DiskReport(directories, report.metadataIndex(), report.measuredMs()));
+        reports.put(
+                report.brokerId(),
+                new DiskReport(directories, newReplicaBytes(report), report.metadataIndex(), report.measuredMs()));
         arrivedBytes.remove(report.brokerId());
+    }
+
+    private static Map<TopicPartition, Long> newReplicaBytes(DiskUsageRequest report) {
+        var bytes = new HashMap<TopicPartition, Long>();
+        report.logDirs().stream().flatMap(usage -> usage.topics().stream()).forEach(topic -> {
+            for (var replica : topic.replicas()) {
+                if (replica.newReplicaBytes() >= 0) {
+                    bytes.put(new TopicPartition(topic.name(), replica.partition()), replica.newReplicaBytes());
+                }
+            }
+        });
+        return bytes;
     }
 
     private static ReportedDirectory directory(LogDirUsage usage) {
@@ -115,6 +133,13 @@ final class ReportedDisks {
                 .orElse(ClusterLayout.UNKNOWN);
     }
 
+    /** Returns what a new replica copies. That is the {@link #size}, unless the leader says that it is tiered. */
+    long copySize(TopicPartition name, PartitionImage partition) {
+        var ofLeader = reports.get(partition.leader());
+        var tiered = ofLeader == null ? null : ofLeader.newReplicaBytes().get(name);
+        return tiered == null ? size(name, partition) : tiered;
+    }
+
     long sizeOn(int broker, TopicPartition name) {
         return directoryOf(broker, name)
                 .map(directory -> directory.sizes().get(name))
@@ -123,6 +148,6 @@ final class ReportedDisks {
 
     /** Returns what a broker must still copy of a partition. */
     long missingOn(int broker, TopicPartition name, PartitionImage partition) {
-        return Math.max(0, size(name, partition) - Math.max(0, sizeOn(broker, name)));
+        return Math.max(0, copySize(name, partition) - Math.max(0, sizeOn(broker, name)));
     }
 }

@@ -52,6 +52,8 @@ final class BalanceWorld {
     final Map<Integer, Long> sizes = new HashMap<>();
 
     long partitionBytes = 1_000;
+    /** What the leaders say that a new replica copies; −1 without tiering. */
+    long newReplicaBytes = -1;
     /** The brokers that run and copy nothing. */
     final Set<Integer> cutOff = new HashSet<>();
     /** What fills the second disk of a broker besides its replicas, if it has one. */
@@ -189,7 +191,8 @@ final class BalanceWorld {
                 topic.replicas()
                         .add(new DiskUsageRequest.ReplicaUsage()
                                 .partition(partition.partition())
-                                .sizeBytes(size));
+                                .sizeBytes(size)
+                                .newReplicaBytes(partition.leader() == broker ? newReplicaBytes : -1));
                 used += size;
             }
         }

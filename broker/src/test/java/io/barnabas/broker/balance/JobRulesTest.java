@@ -68,6 +68,19 @@ class JobRulesTest {
     }
 
     @Test
+    void aTieredReplicaMovesToADiskThatHasRoomOnlyForWhatIsNotUploaded() {
+        create(3, 1, 2);
+        world.partitionBytes = BalanceWorld.DISK_BYTES / 2;
+        world.otherBytes.put(3, BalanceWorld.DISK_BYTES / 2);
+        world.newReplicaBytes = 1_000;
+        world.submit(MoveTask.remove(2));
+
+        assertEnds(10);
+        assertEquals(1, world.replicasOn(3));
+        assertEquals(1_000, world.job().bytesDone());
+    }
+
+    @Test
     void aPausedJobOnlyFinishesItsMoves() {
         create(2, 120, 1);
         world.submit(MoveTask.replicate(List.of(), 2));

@@ -47,6 +47,7 @@ public final class ClusterLayoutReader {
             brokers.add(leaving.contains(broker.id()) ? broker.asLeaving() : broker);
         }
         var sizes = sizes(dirs);
+        var tiered = new TieringAdmin(client).describe(dirs.keySet(), null).partitions();
         var unlisted =
                 sizes.keySet().stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
         List<PartitionState> partitions = new ArrayList<>();
@@ -54,12 +55,14 @@ public final class ClusterLayoutReader {
             unlisted.remove(topic.name());
             for (var partition : topic.partitions()) {
                 var id = new TopicPartition(topic.name(), partition.partitionIndex());
+                long bytes = sizes.getOrDefault(id, ClusterLayout.UNKNOWN);
                 partitions.add(new PartitionState(
                         id.topic(),
                         id.partition(),
                         ongoing.containsKey(id) ? ongoing.get(id).after() : partition.replicaNodes(),
                         partition.isrNodes(),
-                        sizes.getOrDefault(id, ClusterLayout.UNKNOWN)));
+                        bytes,
+                        tiered.containsKey(id) ? tiered.get(id).newReplicaBytes() : bytes));
             }
         }
         refuseHidden(unlisted);

@@ -96,7 +96,7 @@ public final class JobPlanner {
                                 id.partition(),
                                 before,
                                 target,
-                                Math.max(0, partition.bytes()) * copies,
+                                Math.max(0, partition.copyBytes()) * copies,
                                 "Replaces a move that waits for broker " + task.brokerId() + "."));
             }
         }
@@ -118,7 +118,6 @@ public final class JobPlanner {
         var replicas = partition.replicas().stream()
                 .map(id -> id == task.brokerId() ? sources.get(0) : id)
                 .toList();
-        return new PartitionState(
-                partition.topic(), partition.index(), replicas, partition.inSync(), partition.bytes());
+        return partition.on(replicas);
     }
 }

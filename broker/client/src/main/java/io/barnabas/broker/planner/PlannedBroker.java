@@ -69,10 +69,8 @@ final class PlannedBroker {
      * Counts a replica that comes, or with a negative size one that goes. Only copies change the room: the space of an
      * old replica is free when its move is done, and that move may be the last.
      */
-    void add(long size, boolean copy) {
+    void add(long size, long copiedSize) {
         bytes += size;
-        if (copy) {
-            room -= size;
-        }
+        room -= copiedSize;
     }
 }

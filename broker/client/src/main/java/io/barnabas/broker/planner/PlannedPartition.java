@@ -12,6 +12,8 @@ final class PlannedPartition {
     final int topic;
     /** The bytes of one replica, and 0 if they are unknown. */
     final long size;
+    /** The bytes that a new replica copies. */
+    final long copySize;
 
     private final PlannedBroker[] old;
     private final int sources;
@@ -38,6 +40,7 @@ final class PlannedPartition {
         this.state = state;
         this.topic = topic;
         size = Math.max(0, state.bytes());
+        copySize = Math.max(0, state.copyBytes());
         this.old = old;
         leader = old[0];
         replicas = new PlannedReplica[old.length];
@@ -157,7 +160,7 @@ final class PlannedPartition {
         if (!broker.open || isOn(broker)) {
             return false;
         }
-        return wasOn(broker) ? broker.excess() == 0 && replicas.length >= old.length : broker.hasRoomFor(size);
+        return wasOn(broker) ? broker.excess() == 0 && replicas.length >= old.length : broker.hasRoomFor(copySize);
     }
 
     void takePartInBalance() {
@@ -236,7 +239,7 @@ final class PlannedPartition {
 
     private void count(PlannedBroker broker, int sign) {
         boolean copy = !wasOn(broker);
-        broker.add(sign * size, copy);
+        broker.add(sign * size, copy ? sign * copySize : 0);
         copies += copy ? sign : 0;
     }
 
@@ -283,6 +286,6 @@ final class PlannedPartition {
         }
         because(copies > 0 ? "Evens out the replicas." : LeaderBalancer.REASON);
         return Optional.of(
-                new PartitionMove(state.topic(), state.index(), state.replicas(), after, copies * size, reason));
+                new PartitionMove(state.topic(), state.index(), state.replicas(), after, copies * copySize, reason));
     }
 }

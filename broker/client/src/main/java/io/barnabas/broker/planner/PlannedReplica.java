@@ -11,6 +11,7 @@ import java.util.BitSet;
 final class PlannedReplica extends MovableUnit {
     final PlannedPartition partition;
     private final long size;
+    private final long copySize;
     private PlannedBroker broker;
     /** Whether its broker has no replica of the partition yet. */
     private boolean isCopy;
@@ -25,6 +26,7 @@ final class PlannedReplica extends MovableUnit {
         super(partition.topic);
         this.partition = partition;
         this.size = partition.size;
+        this.copySize = partition.copySize;
         this.broker = broker;
         this.isCopy = isCopy;
     }
@@ -43,7 +45,7 @@ final class PlannedReplica extends MovableUnit {
         if (!isLoose || !keepsRacksApart(to)) {
             return false;
         }
-        return mayBeInvolved(to) ? partition.fitsOn(to) : to.open && to.hasRoomFor(size);
+        return mayBeInvolved(to) ? partition.fitsOn(to) : to.open && to.hasRoomFor(copySize);
     }
 
     private boolean mayBeInvolved(PlannedBroker other) {
@@ -88,7 +90,7 @@ final class PlannedReplica extends MovableUnit {
     }
 
     boolean lacksOnlyRoomOn(PlannedBroker to) {
-        return !to.hasRoomFor(size()) && isLoose() && keepsRacksApart(to) && !partition.isOn(to);
+        return !to.hasRoomFor(copySize) && isLoose() && keepsRacksApart(to) && !partition.isOn(to);
     }
 
     /** Tells whether it may move just to even things out. A copy that is only planned can always go elsewhere. */

@@ -87,7 +87,7 @@ public final class ReassignmentPlanner {
     private static void reportLackOfRoom(PlannedCluster cluster) {
         MovableCounts tally = cluster.replicas;
         long largest = cluster.partitions.stream()
-                .mapToLong(partition -> partition.size)
+                .mapToLong(partition -> partition.copySize)
                 .max()
                 .orElse(0);
         Map<PlannedBroker, List<PlannedReplica>> replicas = new HashMap<>();

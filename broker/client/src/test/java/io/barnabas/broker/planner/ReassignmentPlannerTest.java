@@ -45,6 +45,24 @@ class ReassignmentPlannerTest {
     }
 
     @Test
+    void aTieredPartitionNeedsRoomAndTimeOnlyForWhatIsNotUploaded() {
+        var brokers = List.of(
+                BrokerState.of(0, null).asLeaving(), BrokerState.of(1, null).withDisk(10 * GIB, 10 * GIB));
+        var whole = new PartitionState("t", 0, List.of(0), List.of(0), 100 * GIB);
+        assertEquals(
+                List.of(),
+                ReassignmentPlanner.repair(new ClusterLayout(brokers, List.of(whole)))
+                        .moves());
+
+        for (int index = 0; index < 3; index++) {
+            partitions.add(new PartitionState("t", index, List.of(0), List.of(0), 100 * GIB, 3 * GIB));
+        }
+        var plan = ReassignmentPlanner.repair(new ClusterLayout(brokers, partitions));
+        assertEquals(2, plan.moves().size());
+        assertEquals(6 * GIB, plan.bytesToCopy());
+    }
+
+    @Test
     void aHugePartitionStaysWhereItIs() {
         add(0, 1000, 1);
         add(1, 1, 1);

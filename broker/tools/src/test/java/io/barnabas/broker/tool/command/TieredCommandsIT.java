@@ -7,11 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
+import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.cluster.ClusterTool;
 import io.barnabas.broker.tool.command.MirrorPair.End;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
+import io.barnabas.storage.testing.Wait;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +69,26 @@ class TieredCommandsIT {
         assertTrue(json.contains("\"localStart\":3,\"tieredEnd\":3,\"uploadLag\":0,\"problem\":null}]"), json);
         assertFalse(cluster.done("topic describe plain").contains("backup"));
         assertFalse(cluster.done("topic describe plain --json").contains("tiering"));
+    }
+
+    @Test
+    void aPlanCountsOnlyWhatANewReplicaWouldCopy() throws Exception {
+        upload("planned");
+        topics.set("planned", "local.retention.ms", "-2", "segment.ms", "1");
+        cluster.write("planned", "x".repeat(10_000) + "\n");
+        Wait.until(() -> {
+            cluster.write("planned", "y\n");
+            return topics.offset("planned", OffsetSpec.latestTiered()) >= 3;
+        });
+
+        try (var client = cluster.client()) {
+            var state = new ClusterLayoutReader(client)
+                    .read(Set.of()).partitions().stream()
+                            .filter(each -> each.topic().equals("planned"))
+                            .findAny()
+                            .orElseThrow();
+            assertTrue(state.bytes() > state.copyBytes() && state.copyBytes() >= 0, state::toString);
+        }
     }
 
     @Test
