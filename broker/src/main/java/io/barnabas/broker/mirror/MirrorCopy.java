@@ -142,7 +142,10 @@ final class MirrorCopy {
         var found = new CompletableFuture<Long>();
         partition.worker().execute(() -> {
             try {
-                found.complete(partition.log().maxTimestampMs());
+                var tier = partition.tier();
+                long uploadedMs =
+                        tier == null ? MirrorRules.NONE : tier.pointer().maxTimestampMs();
+                found.complete(Math.max(uploadedMs, partition.log().maxTimestampMs()));
             } catch (StorageException | RuntimeException e) {
                 found.completeExceptionally(e);
             }
@@ -154,7 +157,7 @@ final class MirrorCopy {
         var view = partition.log().view();
         long end = view.logEndOffset();
         int highest = highestEpoch();
-        boolean isEmpty = view.segmentCount() == 1 && view.sizeBytes() == 0;
+        boolean isEmpty = view.segmentCount() == 1 && view.sizeBytes() == 0 && !view.isRemote(view.logStartOffset());
         int compared = jumpTo > end || uncomparedAt == end ? MirrorRules.NONE : highest;
         return new Position(Math.max(jumpTo, end), compared, end, highest, isEmpty);
     }

@@ -11,6 +11,7 @@ import io.barnabas.storage.checkpoint.DamagedFileException;
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.index.OffsetIndex;
+import io.barnabas.storage.producer.TieredFile;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.SegmentNames;
 
@@ -20,6 +21,7 @@ import io.barnabas.storage.segment.SegmentNames;
  * @param partition as in the directory's name, which lacks the end of a very long topic name
  * @param topicId {@link Uuid#ZERO} if the log has none
  * @param leaderEpoch that of the last batch; -1 if there is none
+ * @param wasTiered whether earlier records were in the object store
  */
 public record StrayLog(
         Path path,
@@ -28,7 +30,8 @@ public record StrayLog(
         long startOffset,
         long endOffset,
         int leaderEpoch,
-        long sizeBytes) {
+        long sizeBytes,
+        boolean wasTiered) {
     private record LastBatch(long endOffset, int leaderEpoch) {}
 
     /** Reads only the end of the log, and changes no file. */
@@ -55,7 +58,8 @@ public record StrayLog(
                 bases.isEmpty() ? 0 : bases.get(0),
                 last == null ? lastBase : Math.max(lastBase, last.endOffset),
                 last == null ? -1 : last.leaderEpoch,
-                sizeBytes);
+                sizeBytes,
+                disk.exists(path.resolve(TieredFile.NAME)));
     }
 
     /** The base offsets of the segments in a directory, ascending. */

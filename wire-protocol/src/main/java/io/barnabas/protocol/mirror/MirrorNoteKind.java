@@ -33,7 +33,7 @@ public enum MirrorNoteKind {
     LATE_RECORDS(8, "late-records."),
     /** What the leaders of a topic could not copy: see {@link CopyGapNotes}. */
     GAPS(12, "gaps."),
-    /** The value of an option with which the operator has said something about permissions. */
+    /** The value of an option with which the operator has said something about permissions or tiering. */
     STATED(9, "stated."),
     /** Anything else, which AlterMirror accepts too. No command of ours writes it. */
     TEXT(0, "");

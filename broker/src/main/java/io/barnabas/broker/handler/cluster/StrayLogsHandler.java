@@ -87,7 +87,8 @@ public final class StrayLogsHandler extends AbstractHandler<StrayLogsRequest> {
                 .startOffset(log.startOffset())
                 .endOffset(log.endOffset())
                 .leaderEpoch(log.leaderEpoch())
-                .sizeBytes(log.sizeBytes());
+                .sizeBytes(log.sizeBytes())
+                .wasTiered(log.wasTiered());
     }
 
     private static StrayLogsResponse refusal(ErrorCode error, String message) {

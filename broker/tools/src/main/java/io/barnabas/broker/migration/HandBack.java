@@ -97,6 +97,7 @@ public final class HandBack implements Closeable {
             found.add("These topics are still copies from another cluster: " + copies
                     + ". Start Barnabas, and cut them over, detach them or delete them.");
         }
+        found.addAll(new TieringObstacles(image, node).all());
         var unclean = node.notStoppedCleanly();
         if (!unclean.isEmpty()) {
             found.add("The last run of Barnabas did not end cleanly in "

@@ -20,6 +20,7 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.metadata.StoredMetadata;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.BarnabasVersion;
@@ -139,6 +140,27 @@ class MigrationToolIT {
         assertEquals(0, run("hand-back", file, "--yes").code());
         var report = run("adopt", file);
         assertTrue(report.out().contains("Topic moved: message.format.version will be ignored"), report::toString);
+    }
+
+    @Test
+    void tieredTopicsAreNotHandedBack() throws Exception {
+        var settings = TieredTopics.brokerSettings(home.resolve("store"));
+        try (var broker = Broker.start(BrokerConfig.load(file, settings), () -> {});
+                var topics = new TieredTopics("127.0.0.1:" + broker.port("PLAINTEXT"))) {
+            topics.create("whole", Map.of("remote.storage.enable", "true"));
+            topics.create("remote", TieredTopics.EAGER);
+            topics.write("remote", 0, 3, 1);
+            topics.awaitOnlyRemote("remote");
+        }
+        assertRefused(run("hand-back", file, "--yes"), "cannot read: [remote]", "on the disks: [whole]");
+
+        try (var broker = Broker.start(BrokerConfig.load(file, settings), () -> {});
+                var topics = new TieredTopics("127.0.0.1:" + broker.port("PLAINTEXT"))) {
+            for (var topic : List.of("whole", "remote")) {
+                topics.set(topic, "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+            }
+        }
+        assertEquals(0, run("hand-back", file, "--yes").code());
     }
 
     @Test

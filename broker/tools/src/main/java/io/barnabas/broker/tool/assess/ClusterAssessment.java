@@ -4,6 +4,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
@@ -27,13 +28,13 @@ public final class ClusterAssessment {
      * @param measureMs for how long at least the writes are counted
      * @throws ApiException if the cluster does not describe itself
      */
-    public AssessmentReport run(TopicChoice choice, long measureMs) {
+    public AssessmentReport run(TopicChoice choice, CopyTiering tiering, long measureMs) {
         var metadata = source.metadataWithRights(null);
         var brokers = new BrokerSurvey(source, report);
         if (!brokers.findReleases(metadata)) {
             return report;
         }
-        var topics = new TopicSurvey(source, report, metadata, choice, brokers.answering());
+        var topics = new TopicSurvey(source, report, metadata, choice, tiering, brokers.answering());
         var volumes = new VolumeSurvey(source, report, topics, brokers.answering());
         var transactions = new TransactionSurvey(source, report, brokers.answering());
 

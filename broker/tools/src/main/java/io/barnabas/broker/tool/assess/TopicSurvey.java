@@ -19,6 +19,7 @@ import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.broker.tool.mirror.ReportedOperations;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.broker.tool.mirror.copy.SourceTopicListing;
 import io.barnabas.broker.tool.mirror.copy.TopicConfigTranslator;
 import io.barnabas.protocol.ErrorCode;
@@ -39,6 +40,7 @@ final class TopicSurvey {
     private final Client source;
     private final AssessmentReport report;
     private final TopicChoice choice;
+    private final CopyTiering tiering;
     private final Set<Integer> brokers;
     private final List<MetadataResponseTopic> topics;
     private final List<String> ofAService;
@@ -50,10 +52,12 @@ final class TopicSurvey {
             AssessmentReport report,
             MetadataResponse metadata,
             TopicChoice choice,
+            CopyTiering tiering,
             Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.choice = choice;
+        this.tiering = tiering;
         this.brokers = brokers;
         topics = metadata.topics().stream()
                 .filter(topic -> !SourceTopicListing.isInternal(topic) && choice.matches(topic.name()))
@@ -88,6 +92,17 @@ final class TopicSurvey {
     boolean isTiered(String topic) {
         return configs.getOrDefault(topic, Map.of()).entrySet().stream()
                 .anyMatch(config -> TopicConfigTranslator.meansTiered(config.getKey(), config.getValue()));
+    }
+
+    boolean isCopyTiered(String topic) {
+        return tiering.tiers(isTiered(topic));
+    }
+
+    /** Whether the copy keeps as much on the disks as its tiered original. A compacted one keeps all. */
+    boolean keepsLocalPart(String topic) {
+        return isTiered(topic)
+                && isCopyTiered(topic)
+                && !String.valueOf(policy(topic)).contains("compact");
     }
 
     private Optional<String> config(String topic, String key) {
@@ -158,6 +173,7 @@ final class TopicSurvey {
             Consumer<String> remark = text ->
                     remarks.computeIfAbsent(text, any -> new ArrayList<>()).add(name);
             var translation = TopicConfigTranslator.translate(result.configs(), defaults);
+            tiering.addTo(translation, result.configs(), defaults);
             translation.leftOut().forEach((key, why) -> remark.accept(key + " is left out, because " + why));
             translation.adapted().forEach((key, how) -> remark.accept(key + " " + how));
             EffectiveKeys.idle(translation.configs()).forEach(key -> remark.accept(key + " has no effect"));
@@ -165,8 +181,18 @@ final class TopicSurvey {
         remarks.forEach((text, names) -> report.add(Section.DIFFERENCES, "The config " + text + ". Topics", names));
         report.add(
                 Section.DIFFERENCES,
-                "Barnabas has no remote storage. Its disks must hold all records of these topics",
-                named(topic -> isTiered(topic.name())));
+                "Barnabas tiers only with " + CopyTiering.STORE_URL
+                        + "; --tier source assesses that. Its disks must hold all records of these topics",
+                named(topic -> isTiered(topic.name()) && !isCopyTiered(topic.name())));
+        report.add(
+                Section.CONTENTS,
+                "With " + CopyTiering.STORE_URL
+                        + ", these topics stay tiered, and only their local parts count for the disks",
+                named(topic -> keepsLocalPart(topic.name())));
+        report.add(
+                Section.CONTENTS,
+                "These topics become tiered, but count in full. Unless they are compacted, log.local.retention.* of the new cluster says how much stays on the disks",
+                named(topic -> isCopyTiered(topic.name()) && !keepsLocalPart(topic.name())));
         report.add(
                 Section.OBSTACLES,
                 "Barnabas cannot store the formats from before Kafka 0.11. Raise the " + FORMAT + " of these topics",

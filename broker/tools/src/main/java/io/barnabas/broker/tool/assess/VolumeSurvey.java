@@ -135,7 +135,7 @@ final class VolumeSurvey {
                 .sum();
         var once = new Size(volumes.stream().mapToLong(Volume::knownBytes).sum());
         var disk = new Size(volumes.stream()
-                .mapToLong(volume -> volume.knownBytes() * volume.replicas())
+                .mapToLong(volume -> diskBytes(volume) * volume.replicas())
                 .sum());
         var rate = new Size(volumes.stream()
                 .map(Volume::byteRate)
@@ -145,12 +145,18 @@ final class VolumeSurvey {
         report.figure("partitions", partitions);
         report.figure("bytes", once.bytes());
         report.figure("diskBytes", disk.bytes());
+        var store = new Size(volumes.stream()
+                .filter(volume -> topics.isCopyTiered(volume.topic().name()))
+                .mapToLong(Volume::knownBytes)
+                .sum());
+        report.figure("storeBytes", store.bytes());
         report.figure("bytesPerSecond", offsetRates.isEmpty() ? null : rate.bytes());
         report.add(
                 Section.CONTENTS,
                 AssessmentReport.count(volumes.size(), "topic") + " with "
                         + AssessmentReport.count(partitions, "partition") + " and " + once
-                        + ". With the same numbers of replicas, the copy needs " + disk + " of disk in all.");
+                        + ". With the same numbers of replicas, the copy needs " + disk + " of disk in all"
+                        + (store.bytes() == 0 ? "." : ", and " + store + " in the store."));
         if (!offsetRates.isEmpty()) {
             report.add(
                     Section.CONTENTS,
@@ -158,6 +164,11 @@ final class VolumeSurvey {
                             ? "Nothing was written while this command ran."
                             : "Producers wrote about " + rate + " a second. The copy must be faster to catch up.");
         }
+    }
+
+    private long diskBytes(Volume volume) {
+        var name = volume.topic().name();
+        return topics.keepsLocalPart(name) ? localBytes.getOrDefault(name, volume.knownBytes()) : volume.knownBytes();
     }
 
     private Volume volume(MetadataResponseTopic topic) {

@@ -19,6 +19,7 @@ import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
 import io.barnabas.broker.tool.terminal.EscapingStream;
@@ -33,6 +34,7 @@ final class MirrorCall implements AutoCloseable {
     /** The exit code of a command that has worked, and whose answer is no. */
     static final int NO = 2;
 
+    private static final String TIER = "tier";
     private static final String FROM = "from";
     private static final String FROM_CONFIG = "from-config";
     private static final String FROM_CONFIG_VARIABLE = "BARNABAS_FROM_CONFIG";
@@ -264,5 +266,20 @@ final class MirrorCall implements AutoCloseable {
         if (sourceSecurity != null) {
             sourceSecurity.close();
         }
+    }
+
+    static void declareTier(OptionParser parser, String byDefault) {
+        parser.accepts(
+                        TIER,
+                        "which new copies are tiered: none, all, or source for those that are tiered there; if not given, "
+                                + byDefault)
+                .withRequiredArg()
+                .describedAs("WHICH");
+    }
+
+    static Optional<CopyTiering> tiering(Call call) {
+        return call.value(TIER).map(word -> CopyTiering.named(word)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("--" + TIER + " must be none, source or all, not " + word + ".")));
     }
 }

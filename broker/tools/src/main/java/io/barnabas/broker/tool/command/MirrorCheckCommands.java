@@ -6,6 +6,7 @@ import io.barnabas.broker.tool.assess.ClusterAssessment;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
 import io.barnabas.broker.tool.mirror.check.VerifyCommand;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 
 /** The commands of a migration that only read. */
 final class MirrorCheckCommands {
@@ -36,6 +37,7 @@ final class MirrorCheckCommands {
                 parser.accepts(MEASURE, "counts the writes for this long; " + MEASURE_SECONDS + " if not given")
                         .withRequiredArg()
                         .describedAs("SECONDS");
+                MirrorCall.declareTier(parser, "none");
                 MirrorCall.declare(parser);
             },
             MirrorCheckCommands::assess));
@@ -57,10 +59,12 @@ final class MirrorCheckCommands {
         if (seconds < 0) {
             throw new IllegalArgumentException("--" + MEASURE + " must not be negative.");
         }
+        var tiering = MirrorCall.tiering(call).orElse(CopyTiering.NONE);
         try (var mirror = MirrorCall.open(call)) {
             var topics = mirror.topics();
             var servers = mirror.from().orElseThrow(() -> new IllegalArgumentException(MirrorClusters.NO_SERVERS));
-            var report = new ClusterAssessment(mirror.source(servers), mirror.output()).run(topics, seconds * 1_000L);
+            var report = new ClusterAssessment(mirror.source(servers), mirror.output())
+                    .run(topics, tiering, seconds * 1_000L);
             mirror.output().result(report.json(), report.lines());
             if (report.hasObstacles()) {
                 call.endWith(MirrorCall.NO);

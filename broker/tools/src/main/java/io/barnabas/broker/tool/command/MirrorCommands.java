@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.tool.balance.MoveOptions;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.broker.tool.mirror.copy.FromOffsets;
 import io.barnabas.broker.tool.mirror.copy.MirrorFinishCommand;
 import io.barnabas.broker.tool.mirror.copy.MirrorStartCommand;
@@ -95,6 +96,7 @@ final class MirrorCommands {
                         "the replication factor of new copies; if not given, as at the source, or our default if that is more")
                 .withRequiredArg()
                 .describedAs("N");
+        MirrorCall.declareTier(parser, "source if this cluster has " + CopyTiering.STORE_URL);
         declareFromOffset(parser);
         declarePasswords(parser);
         parser.accepts(WITHOUT_ACLS, "copies a source with ACLs although this cluster enforces none");
@@ -137,6 +139,7 @@ final class MirrorCommands {
                     mirror.namesTopics() ? Optional.of(mirror.topics()) : Optional.empty(),
                     rate(call),
                     replicas(call),
+                    MirrorCall.tiering(call),
                     FromOffsets.parse(call.values(FROM_OFFSET)),
                     passwords(call),
                     call.has(WITHOUT_ACLS));

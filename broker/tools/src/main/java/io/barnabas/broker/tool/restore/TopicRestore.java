@@ -118,6 +118,11 @@ public final class TopicRestore {
             if (!plan.partitionsWithoutLog().isEmpty()) {
                 out.println("The partitions " + plan.partitionsWithoutLog() + " of " + plan.name() + " begin empty.");
             }
+            if (plan.logs().values().stream().anyMatch(stray -> stray.log().wasTiered())) {
+                out.println(plan.name()
+                        + " was tiered, and its stray logs have only the local part. `barnabas restore` brings back"
+                        + " the uploaded records from a backup.");
+            }
         }
         plans.stream()
                 .map(RestorePlan::configs)

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.FakeCluster;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -85,7 +86,7 @@ class ClusterAssessmentTest {
     }
 
     private AssessmentReport assess() {
-        return new ClusterAssessment(source.client(), new NoOutput()).run(TopicChoice.ALL, 5_000);
+        return new ClusterAssessment(source.client(), new NoOutput()).run(TopicChoice.ALL, CopyTiering.NONE, 5_000);
     }
 
     private void assertSays(String section, String... parts) {

@@ -14,6 +14,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.storage.checkpoint.MetadataPosition;
@@ -186,6 +187,27 @@ class TopicRestoreIT {
         succeeds("", "topic restore orders --yes");
         assertEquals("a\n", succeeds("", "consume orders"));
         assertTrue(succeeds("", "config show topic orders").matches("(?s).*retention.ms +-1.*"));
+    }
+
+    @Test
+    void aTieredLogComesBackWithItsLocalPartAndSaysSo() throws Exception {
+        settings.putAll(TieredTopics.brokerSettings(home.resolve("store")));
+        startCluster(1);
+        try (var topics = new TieredTopics("127.0.0.1:" + nodes.brokerPort(1))) {
+            topics.create("orders", TieredTopics.EAGER);
+            succeeds("uploaded\n", "produce orders");
+            topics.awaitOnlyRemote("orders");
+            topics.set("orders", "local.retention.ms", "-2");
+            succeeds("local\n", "produce orders");
+        }
+        nodes.stop(1);
+        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        giveUpHistory();
+        start();
+        awaitStrays(1);
+
+        assertTrue(succeeds("", "topic restore orders --yes").contains("have only the local part"));
+        assertEquals("local\n", succeeds("", "consume orders"));
     }
 
     @Test

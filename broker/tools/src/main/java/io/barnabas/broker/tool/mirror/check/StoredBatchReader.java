@@ -15,7 +15,7 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.tool.mirror.copy.TopicConfigTranslator;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -205,7 +205,7 @@ public final class StoredBatchReader {
             reading.grow();
         } else if (++reading.emptyAnswers >= EMPTY_ANSWERS_OF_A_GAP) {
             reading.emptyAnswers = 0;
-            if (!isTiered(place.topic())) {
+            if (!mayBeRemote(place.topic())) {
                 return Optional.of(FetchedRange.without(FetchedRange.Kind.BATCHES, end, end));
             }
             reading.trouble = "its remote storage does not deliver";
@@ -213,10 +213,10 @@ public final class StoredBatchReader {
         return Optional.empty();
     }
 
-    /** A broker also answers with nothing, for any length of time, while it waits for remote storage. */
-    private boolean isTiered(String topic) {
-        return client.configs().ofTopics(List.of(topic)).get(topic).configs().stream()
-                .anyMatch(config -> TopicConfigTranslator.meansTiered(config.name(), config.value()));
+    /** A broker also answers with nothing, for any length of time, while it waits for remote storage. A topic whose configs are hidden may be tiered too. */
+    private boolean mayBeRemote(String topic) {
+        var described = client.configs().ofTopics(List.of(topic)).get(topic);
+        return described.errorCode() != ErrorCode.NONE.code() || CopyTiering.mayLackLocalRecords(described.configs());
     }
 
     private static FetchedRange parse(TopicPartition place, long offset, PartitionData data, long end) {

@@ -74,6 +74,7 @@ final class ConfigSync {
                 differences.put(key, needed.get(key));
             }
         });
+        differences.putAll(CopyTiering.lowered(ours, effective));
         return differences;
     }
 

@@ -77,6 +77,7 @@ public final class MirrorStartCommand {
         if (confirmed) {
             var start = MirrorAlteration.start(settings);
             options.replicas().ifPresent(replicas -> start.note(NewCopies.REPLICAS_NOTE, Integer.toString(replicas)));
+            options.tiering().ifPresent(tiering -> start.note(CopyTiering.NOTE, tiering.word()));
             migration.alter(metadata.clusterId(), start);
             requireReach(before);
             verdict.remember();
@@ -151,12 +152,16 @@ public final class MirrorStartCommand {
             obstacle("This cluster has " + SyncPhrases.count(settings.brokerCount(), "broker")
                     + ", too few for --replicas " + replicas.getAsInt() + ".");
         }
+        var tiering = options.tiering().orElseGet(() -> CopyTiering.of(before, settings));
+        if (options.tiering().isPresent() && tiering != CopyTiering.NONE && !settings.hasStore()) {
+            obstacle("--tier " + tiering.word() + " needs " + CopyTiering.STORE_URL + " on every node here.");
+        }
         var topics = wanted.stream()
                 .filter(name -> !taken.contains(name))
                 .map(originals::get)
                 .filter(Objects::nonNull)
                 .toList();
-        var copies = new NewCopies(source, topics, settings, replicas, report);
+        var copies = new NewCopies(source, topics, settings, replicas, tiering, report);
         report.problems().forEach(problem -> obstacle(problem + " Without them, our defaults could delete records."));
         // A repeated command names the offsets that the first has used.
         Map<TopicPartition, Long> offsets = new TreeMap<>(options.fromOffsets());
@@ -182,7 +187,8 @@ public final class MirrorStartCommand {
         } else if (before.exists()) {
             var settings = new CopySettings(old.sourceServers(), old.secured(), old.topicPattern(), old.rateBytes());
             migration.alter(MirrorAlteration.start(settings)
-                    .note(NewCopies.REPLICAS_NOTE, before.notes().get(NewCopies.REPLICAS_NOTE)));
+                    .note(NewCopies.REPLICAS_NOTE, before.notes().get(NewCopies.REPLICAS_NOTE))
+                    .note(CopyTiering.NOTE, before.notes().get(CopyTiering.NOTE)));
         }
         throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, problem.get() + " Nothing was changed.");
     }

@@ -187,7 +187,14 @@ public final class MirrorSync {
         }
         var topics = originals.ready(
                 wanted.stream().filter(name -> !taken.contains(name)).toList(), report);
-        new NewCopies(migration.source(), topics, settings, NewCopies.chosenReplicas(state), report).add(migration);
+        new NewCopies(
+                        migration.source(),
+                        topics,
+                        settings,
+                        NewCopies.chosenReplicas(state),
+                        CopyTiering.of(state, settings),
+                        report)
+                .add(migration);
     }
 
     /** The names that other topics have here. Another command may have added some to the mirror just now. */

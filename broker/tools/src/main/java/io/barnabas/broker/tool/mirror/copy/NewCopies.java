@@ -53,6 +53,7 @@ final class NewCopies {
             List<MetadataResponseTopic> topics,
             TargetSettings here,
             OptionalInt replicas,
+            CopyTiering tiering,
             SyncReport report) {
         this.report = report;
         var defaults = here.topicDefaults();
@@ -66,6 +67,10 @@ final class NewCopies {
             }
             var change = of(topic).replicationFactor((short) replicas.orElseGet(() -> replicas(topic, here)));
             var translation = TopicConfigTranslator.ofCopy(described.configs(), defaults);
+            tiering.addTo(translation, described.configs(), defaults);
+            if (CopyTiering.savesNoDisk(translation.configs(), defaults)) {
+                remark(topic, "Tiering saves no disk until the copy has a local.retention.bytes or local.retention.ms");
+            }
             translation.configs().forEach((key, value) -> change.configs()
                     .add(new MirrorTopicConfig().name(key).value(value)));
             translation.leftOut().forEach((key, why) -> remark(topic, "The config " + key + " is left out: " + why));

@@ -61,7 +61,8 @@ public final class RecopyCommand {
                 .map(name -> originalOf(name, !deleted.containsKey(name), originals))
                 .toList();
         var settings = new TargetSettings(migration.target());
-        var copies = new NewCopies(source, topics, settings, NewCopies.chosenReplicas(state), report);
+        var copies = new NewCopies(
+                source, topics, settings, NewCopies.chosenReplicas(state), CopyTiering.of(state, settings), report);
         if (!report.problems().isEmpty()) {
             throw SyncPhrases.refusal(report.problems().get(0));
         }

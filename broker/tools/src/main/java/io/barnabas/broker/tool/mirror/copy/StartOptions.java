@@ -22,6 +22,7 @@ public record StartOptions(
         Optional<TopicChoice> topics,
         OptionalLong rate,
         OptionalInt replicas,
+        Optional<CopyTiering> tiering,
         Map<TopicPartition, Long> fromOffsets,
         ScramPasswordFile passwords,
         boolean withoutAcls) {
@@ -33,6 +34,7 @@ public record StartOptions(
                 Optional.empty(),
                 OptionalLong.empty(),
                 OptionalInt.empty(),
+                Optional.empty(),
                 Map.of(),
                 ScramPasswordFile.NONE,
                 false);
@@ -40,6 +42,6 @@ public record StartOptions(
 
     public StartOptions withTopics(TopicChoice choice) {
         return new StartOptions(
-                servers, secured, Optional.of(choice), rate, replicas, fromOffsets, passwords, withoutAcls);
+                servers, secured, Optional.of(choice), rate, replicas, tiering, fromOffsets, passwords, withoutAcls);
     }
 }

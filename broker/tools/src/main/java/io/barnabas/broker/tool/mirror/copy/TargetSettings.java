@@ -39,6 +39,7 @@ final class TargetSettings {
                         Stream.of(
                                 "default.replication.factor",
                                 "auto.create.topics.enable",
+                                CopyTiering.STORE_URL,
                                 MirrorStartCommand.CLIENT_FILE),
                         ConfigTable.TOPIC.names().stream().flatMap(key -> ConfigSynonyms.ofTopic(key).stream()))
                 .toArray(String[]::new);
@@ -58,6 +59,10 @@ final class TargetSettings {
 
     boolean createsTopicsAutomatically() {
         return values("auto.create.topics.enable").anyMatch(Boolean::parseBoolean);
+    }
+
+    boolean hasStore() {
+        return isSetEverywhere(CopyTiering.STORE_URL);
     }
 
     /** False also if the settings cannot be read. */

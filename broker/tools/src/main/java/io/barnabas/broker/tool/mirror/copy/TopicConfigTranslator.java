@@ -139,9 +139,9 @@ public final class TopicConfigTranslator {
     static Optional<String> whyNot(String key) {
         if (key.endsWith(".replication.throttled.replicas")) {
             return Optional.of("it names brokers of the source");
-        } else if (Stream.of("remote.", "local.", "redpanda.remote.", "retention.local.")
-                .anyMatch(key::startsWith)) {
-            return Optional.of("there is no remote storage here, so all records are on the brokers' disks");
+        } else if (CopyTiering.isAboutTiering(key)) {
+            return Optional.of("the copy is not tiered, so all records are on the brokers' disks. Tiering needs "
+                    + CopyTiering.STORE_URL);
         } else if (REMOVED.contains(key)) {
             return Optional.of("Apache Kafka 4.0 has removed it");
         }

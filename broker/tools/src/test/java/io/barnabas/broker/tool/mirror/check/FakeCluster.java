@@ -45,6 +45,7 @@ public class FakeCluster implements InMemoryChannel {
     int elections;
 
     boolean tiered;
+    boolean hidesConfigs;
     int fetches;
     int largestAnswerBytes;
     private final ClientClock clock = new HurriedClock();
@@ -168,6 +169,7 @@ public class FakeCluster implements InMemoryChannel {
             response.results()
                     .add(new DescribeConfigsResponse.DescribeConfigsResult()
                             .resourceName(resource.resourceName())
+                            .errorCode((hidesConfigs ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.NONE).code())
                             .configs(List.of(
                                     new DescribeConfigsResponse.DescribeConfigsResourceResult()
                                             .name("cleanup.policy")

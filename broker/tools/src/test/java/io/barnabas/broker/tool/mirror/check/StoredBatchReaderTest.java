@@ -75,6 +75,23 @@ class StoredBatchReaderTest {
     }
 
     @Test
+    void takesNothingForAGapIfTheTopicMayBeTiered() {
+        cluster.hidesConfigs = true;
+        log.write("a=1").write("a=2").drop(1);
+
+        assertEquals("Offset 1 of t-0 cannot be read: its remote storage does not deliver.", refusal(0, 2));
+    }
+
+    @Test
+    void crossesAGapOfATieredTopicThatIsCompactedAndSoWholeOnTheDisks() {
+        cluster.tiered = true;
+        cluster.policies.put("t", "compact");
+        log.write("a=1").write("a=2").drop(1);
+
+        assertEquals(List.of(0L), read(0, 2, Isolation.UNCOMMITTED));
+    }
+
+    @Test
     void saysWhyItCannotRead() {
         log.write("a=1").write("a=2").writeInOldFormat(3).write("a=3").deleteBelow(1);
 

@@ -10,6 +10,7 @@ import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResou
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TranslatedConfigsTest {
     private static final String NO_LIMIT = Long.toString(Long.MAX_VALUE);
@@ -66,6 +67,55 @@ class TranslatedConfigsTest {
                 "vendor.default~1");
         assertEquals(Map.of(), translation.configs());
         assertEquals(6, translation.leftOut().size(), translation::toString);
+    }
+
+    private static TranslatedConfigs tiered(CopyTiering tiering, Map<String, String> ownDefaults, String... configs) {
+        var defaults = new TreeMap<>(DEFAULTS);
+        defaults.putAll(ownDefaults);
+        var translation = translate(configs);
+        tiering.addTo(translation, described(configs), defaults);
+        return translation;
+    }
+
+    @Test
+    void aTieredTopicStaysTieredOnlyWithAStore() {
+        String[] configs = {
+            "remote.storage.enable=true",
+            "local.retention.ms=1000",
+            "local.retention.bytes~5",
+            "remote.log.copy.disable=false"
+        };
+        var kept = tiered(CopyTiering.SOURCE, Map.of(), configs);
+        assertEquals(
+                Map.of("remote.storage.enable", "true", "local.retention.ms", "1000", "local.retention.bytes", "5"),
+                kept.configs());
+        assertEquals(Map.of("remote.log.copy.disable", "it is about the remote storage of the source"), kept.leftOut());
+
+        var flat = tiered(CopyTiering.NONE, Map.of(), configs);
+        assertEquals(Map.of(), flat.configs());
+        assertTrue(flat.leftOut().get("remote.storage.enable").contains("remote.store.url"));
+        assertEquals(
+                Map.of(),
+                tiered(CopyTiering.SOURCE, Map.of(), "local.retention.ms~1000").configs());
+    }
+
+    @Test
+    void theLocalRetentionNeverExceedsTheTotalOne() {
+        assertEquals(
+                Map.of("remote.storage.enable", "true", "retention.ms", "10", "local.retention.ms", "10"),
+                tiered(
+                                CopyTiering.ALL,
+                                Map.of("local.retention.ms", "1000", "local.retention.bytes", "7"),
+                                "retention.ms=10")
+                        .configs());
+
+        var ours = described(
+                "remote.storage.enable=true", "local.retention.ms=1000", "retention.ms=5000", "retention.bytes=-1");
+        assertEquals(
+                Map.of("retention.ms", "2000"), ConfigSync.differences(described("retention.ms=2000"), ours, DEFAULTS));
+        assertEquals(
+                Map.of("retention.ms", "10", "local.retention.ms", "10"),
+                ConfigSync.differences(described("retention.ms=10"), ours, DEFAULTS));
     }
 
     @Test
