@@ -196,7 +196,7 @@ final class FetchSession {
         target.watch().turn = nextTurn++;
     }
 
-    /** Higher than the turn of each partition. */
+    /** The next place in the order in which partitions are read. It is higher than that of each partition. */
     long nextTurn() {
         return nextTurn;
     }

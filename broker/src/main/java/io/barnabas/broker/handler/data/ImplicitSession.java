@@ -129,7 +129,7 @@ final class ImplicitSession {
         }
     }
 
-    /** A request that uses the session stops to wait, and gets its whole response. */
+    /** A request that uses the session stops waiting, and gets its whole response. */
     void close() {
         session.close();
     }
