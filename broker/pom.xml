@@ -208,6 +208,7 @@
               <includes>
                 <include>io/barnabas/broker/testing/**</include>
                 <include>io/barnabas/broker/simulation/**</include>
+                <include>io/barnabas/broker/tier/TieredTopics*</include>
                 <include>io/barnabas/broker/InProcess*</include>
                 <include>io/barnabas/broker/security/acl/Moody*</include>
                 <include>io/barnabas/broker/network/SimulatedListener*</include>

@@ -319,6 +319,17 @@ public final class ChildBroker implements AutoCloseable {
         return process.pid();
     }
 
+    /** After a full collection, and without the arrays with which the collector fills gaps. */
+    public long liveHeapBytes() throws IOException {
+        return TestProcesses.succeed(TestProcesses.ofJdk("jcmd"), Long.toString(pid()), "GC.class_histogram")
+                .lines()
+                .map(line -> line.trim().split(" +"))
+                .filter(row -> row.length > 3 && row[0].matches("\\d+:"))
+                .filter(row -> !row[3].equals("[I") && !row[3].contains("Filler"))
+                .mapToLong(row -> Long.parseLong(row[2]))
+                .sum();
+    }
+
     public void addJvmOption(String option) {
         jvmOptions.add(option);
     }

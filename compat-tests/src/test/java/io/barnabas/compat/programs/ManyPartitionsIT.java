@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
-import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -71,21 +70,10 @@ class ManyPartitionsIT {
             assertAllThere(broker, 2);
             System.out.printf("clean start: %.1f s%n", (System.nanoTime() - started) / 1e9);
             assertModest(broker);
-            long each = liveBytes(broker) / (TOPICS * PARTITIONS);
+            long each = broker.liveHeapBytes() / (TOPICS * PARTITIONS);
             System.out.println(each + " bytes of heap for each partition");
             assertTrue(each > 0 && each < MAX_HEAP_BYTES_EACH, each + " bytes");
         }
-    }
-
-    /** Without the arrays with which the collector fills gaps. */
-    private static long liveBytes(ChildBroker broker) throws IOException {
-        return TestProcesses.succeed(TestProcesses.ofJdk("jcmd"), Long.toString(broker.pid()), "GC.class_histogram")
-                .lines()
-                .map(line -> line.trim().split(" +"))
-                .filter(row -> row.length > 3 && row[0].matches("\\d+:"))
-                .filter(row -> !row[3].equals("[I") && !row[3].contains("Filler"))
-                .mapToLong(row -> Long.parseLong(row[2]))
-                .sum();
     }
 
     private static void create(ChildBroker broker) throws Exception {
