@@ -51,6 +51,7 @@ final class BrokerHandlers {
             ShareFetchPart shareFetch,
             MirrorPart mirror,
             TierPart tier,
+            BackupPart backups,
             AutoTopics autoTopics,
             StartedParts parts,
             Authorizer authorizer) {
@@ -68,6 +69,7 @@ final class BrokerHandlers {
         handlers.addAll(share.handlers());
         handlers.addAll(shareFetch.handlers());
         handlers.addAll(groups.shareHandlers());
+        handlers.add(backups.handlerOfNodes());
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));
@@ -106,6 +108,7 @@ final class BrokerHandlers {
                 () -> Build.read().version(),
                 clock::nanoTime));
         all.add(mirror.handler());
+        all.addAll(backups.handlersOfCommands());
         all.add(strays);
         all.add(new DescribeTieringHandler(tier::existing));
         all.add(new AlterMoveJobHandler(forwarding::forward));

@@ -83,6 +83,7 @@ public final class BrokerServer implements AutoCloseable {
     private TransactionsPart transactions;
     private MirrorPart mirror;
     private TierPart tier;
+    private BackupPart backups;
     private FullDisks fullDisks;
     private DiskReporter diskReporter;
     private MissingReplicas missing;
@@ -168,6 +169,7 @@ public final class BrokerServer implements AutoCloseable {
         transactions = new TransactionsPart(context, replicas, groups.coordinator());
         mirror = new MirrorPart(context, replicas, parts);
         tier = parts.add(new TierPart(context, replicas, logs));
+        backups = parts.add(new BackupPart(context, replicas, tier, groups, share, autoTopics));
         fullDisks = new FullDisks(
                 config.nodeId(),
                 lifecycle::epoch,
@@ -195,6 +197,7 @@ public final class BrokerServer implements AutoCloseable {
                 shareFetch,
                 mirror,
                 tier,
+                backups,
                 autoTopics,
                 parts,
                 authorizer);
@@ -263,6 +266,7 @@ public final class BrokerServer implements AutoCloseable {
         diskReporter.start();
         replicas.serve();
         tier.serve();
+        backups.serve();
         environment.serve(handlers, logs.maxOpenFiles() - logs.openFiles());
         serving = true;
         transactions.serve();

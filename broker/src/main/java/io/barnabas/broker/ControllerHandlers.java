@@ -29,6 +29,7 @@ import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
 import io.barnabas.broker.handler.config.ConfigHandlers;
 import io.barnabas.broker.handler.controller.AbandonHistoryHandler;
 import io.barnabas.broker.handler.controller.AllocateProducerIdsHandler;
+import io.barnabas.broker.handler.controller.AlterBackupHandler;
 import io.barnabas.broker.handler.controller.AlterPartitionHandler;
 import io.barnabas.broker.handler.controller.AlterTierHandler;
 import io.barnabas.broker.handler.controller.AssignReplicasToDirsHandler;
@@ -123,6 +124,7 @@ final class ControllerHandlers {
         handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock, authorizer));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new AlterTierHandler(call(controller::alterTier)));
+        handlers.add(new AlterBackupHandler(call(controller::alterBackup)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
         handlers.add(new AlterMoveJobHandler((context, request) -> controller.alterMoveJob(

@@ -3,6 +3,7 @@ package io.barnabas.broker;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.broker.backup.SweepProtection;
 import io.barnabas.broker.tier.MissingStore;
 import io.barnabas.broker.tier.StoreProblems;
 import io.barnabas.broker.tier.StoreTrouble;
@@ -57,7 +58,11 @@ final class TierPart implements AutoCloseable {
                     environment.timer(),
                     environment.clock(),
                     environment::newId);
-            manager = new TierManager(tierContext, environment.threads(), logs.directories(), () -> Long.MAX_VALUE);
+            manager = new TierManager(
+                    tierContext,
+                    environment.threads(),
+                    logs.directories(),
+                    new SweepProtection(tierContext)::backedUpIndex);
             manager.start();
         }
         return manager;

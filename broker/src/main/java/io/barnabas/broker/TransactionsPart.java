@@ -44,7 +44,7 @@ final class TransactionsPart {
                                 .brokerId(config.nodeId())
                                 .brokerEpoch(context.brokerEpoch().getAsLong()))
                         .thenApply(answer -> ProducerIds.Block.of(answer.response())),
-                () -> context.image().get().mirror().firstProducerId());
+                () -> context.image().get().firstProducerId());
         markers = new LocalMarkerWriter(replicas.partitions(), GroupCoordinator.TOPIC, groups::endTransaction);
         coordinator = TransactionCoordinator.start(
                 config,

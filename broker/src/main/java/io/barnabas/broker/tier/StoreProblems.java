@@ -32,6 +32,7 @@ public final class StoreProblems {
         RESTART("Cannot take over the uploaded records of"),
         FOLLOW("Cannot start the follower at the tiered end of"),
         COMMIT("Cannot commit the log start of"),
+        BACKUP("Cannot back up"),
         RESTORE("Cannot copy the restored records of");
 
         private final String failure;

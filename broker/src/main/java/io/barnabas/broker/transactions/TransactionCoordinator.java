@@ -104,7 +104,7 @@ public final class TransactionCoordinator {
                         shardConfig,
                         () -> metadata.get().features().level(TRANSACTION_VERSION),
                         producerIds,
-                        () -> metadata.get().mirror().firstProducerId(),
+                        () -> metadata.get().firstProducerId(),
                         new TransactionAccounts(memory.roomIn(ids), memory.roomIn(transactions))),
                 TransactionRecords::read,
                 partitions,

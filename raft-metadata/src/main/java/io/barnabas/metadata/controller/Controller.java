@@ -24,6 +24,8 @@ import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AbandonHistoryResponse;
 import io.barnabas.protocol.message.AllocateProducerIdsRequest;
 import io.barnabas.protocol.message.AllocateProducerIdsResponse;
+import io.barnabas.protocol.message.AlterBackupRequest;
+import io.barnabas.protocol.message.AlterBackupResponse;
 import io.barnabas.protocol.message.AlterConfigsRequest;
 import io.barnabas.protocol.message.AlterConfigsResponse;
 import io.barnabas.protocol.message.AlterMirrorRequest;
@@ -111,6 +113,7 @@ public final class Controller implements AutoCloseable {
     private final Sessions sessions;
     private final PreferredElections preferred;
     private final LeaderHandovers handovers;
+    private final LogStartHold startHold;
 
     private final ControllerQueue queue = new ControllerQueue();
     private final Thread thread = new Thread(this::run, "controller");
@@ -176,6 +179,7 @@ public final class Controller implements AutoCloseable {
         sessions = new Sessions(config.nodeId(), config.sessionTimeoutMs());
         preferred = new PreferredElections(effective, sessions);
         handovers = new LeaderHandovers(uncommitted, LOG::warn);
+        startHold = new LogStartHold(clockMs);
         configs = new ConfigsDecider(config.rules(), config.voters());
         topics = new TopicsDecider(config.topicDefaults(), effective, configs, dice, ids);
         partitions = new PartitionsDecider(effective, sessions, dice);
@@ -336,7 +340,15 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<AlterTierResponse> alterTier(AlterTierRequest request) {
-        return call(now -> TierDecider.alter(now, request));
+        return call(now -> TierDecider.alter(now, request, startHold.isHeld(now)));
+    }
+
+    public CompletionStage<AlterBackupResponse> alterBackup(AlterBackupRequest request) {
+        return call(now -> new BackupDecider(
+                        startHold,
+                        new RestoredTopicsDecider(topics, effective, dice, ids),
+                        new RestoredSettingsDecider(configs, config.rules().heap(), ids))
+                .alter(now, request));
     }
 
     public CompletionStage<AbandonHistoryResponse> abandonHistory(AbandonHistoryRequest request) {
@@ -713,6 +725,7 @@ public final class Controller implements AutoCloseable {
     /** Drops all uncommitted decisions and fails the calls that wait for them. */
     private void forget(String reason) {
         handovers.forget(reason);
+        startHold.forget();
         var lost = uncommitted.forget();
         if (!lost.isEmpty()) {
             LOG.warn("{} requests to the controller failed: {}", lost.size(), reason);

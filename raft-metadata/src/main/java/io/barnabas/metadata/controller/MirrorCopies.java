@@ -160,11 +160,16 @@ final class MirrorCopies {
     /** Copied batches keep their producer ids, and both clusters count from 0. So ours move far away. */
     private void raiseProducerIds(MirrorChange change) {
         long next = change.image().producerIds().nextProducerId();
-        long lowest = Math.max(FIRST_RANGE, next / MirrorImage.OWN_PRODUCER_IDS + 1);
-        long range = lowest + dice.below((int) Math.max(MIN_RANGES, END_OF_RANGES - lowest));
-        long first = Math.multiplyExact(range, MirrorImage.OWN_PRODUCER_IDS);
+        long first = firstOfNewRange(next, dice);
         change.add(List.of(new ProducerIdsRecord().brokerId(-1).brokerEpoch(-1).nextProducerId(first)));
         change.mirror().raisedProducerIds(first, next > 0);
+    }
+
+    /** A producer id far above the given one. It is random, so that two copies of one cluster differ. */
+    static long firstOfNewRange(long next, Dice dice) {
+        long lowest = Math.max(FIRST_RANGE, next / MirrorImage.OWN_PRODUCER_IDS + 1);
+        long range = lowest + dice.below((int) Math.max(MIN_RANGES, END_OF_RANGES - lowest));
+        return Math.multiplyExact(range, MirrorImage.OWN_PRODUCER_IDS);
     }
 
     /** The topics of one request, which share the room in the heaps. */

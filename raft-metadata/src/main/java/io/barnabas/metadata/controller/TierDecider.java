@@ -29,7 +29,8 @@ final class TierDecider {
 
     private TierDecider() {}
 
-    static Decision<AlterTierResponse> alter(MetadataImage image, AlterTierRequest request) {
+    /** @param holdsStarts whether a backup is under way, which must find the records that the groups have not read */
+    static Decision<AlterTierResponse> alter(MetadataImage image, AlterTierRequest request, boolean holdsStarts) {
         var refusal = refusal(image, request);
         if (refusal != ErrorCode.NONE) {
             return Decision.nothing(new AlterTierResponse().errorCode(refusal.code()));
@@ -44,7 +45,7 @@ final class TierDecider {
             var record = decode(change.pointer());
             var error = record == null || !seen.add(new PartitionId(record.topicId(), record.partitionId()))
                     ? ErrorCode.INVALID_REQUEST
-                    : replace(image, request.brokerId(), change.leaderEpoch(), record, records);
+                    : replace(image, request.brokerId(), change.leaderEpoch(), record, holdsStarts, records);
             errors.add(error.code());
         }
         request.notedFolders().stream()
@@ -91,7 +92,12 @@ final class TierDecider {
     }
 
     private static ErrorCode replace(
-            MetadataImage image, int broker, int leaderEpoch, TierPointerRecord record, List<ApiMessage> records) {
+            MetadataImage image,
+            int broker,
+            int leaderEpoch,
+            TierPointerRecord record,
+            boolean holdsStarts,
+            List<ApiMessage> records) {
         var topic = image.topics().byId(record.topicId());
         var partition = topic == null ? null : topic.partition(record.partitionId());
         if (partition == null) {
@@ -113,6 +119,10 @@ final class TierDecider {
                 || after.endOffset() < after.startOffset()
                 || after.hasRecords() == after.lastUpload().isEmpty()) {
             return ErrorCode.INVALID_REQUEST;
+        }
+        // The leader tries again. An outdated pointer is corrected before the partition can be read at all.
+        if (holdsStarts && before.exists() && !before.outdated() && after.startOffset() > before.startOffset()) {
+            return ErrorCode.OFFSET_NOT_AVAILABLE;
         }
         records.add(record);
         return ErrorCode.NONE;

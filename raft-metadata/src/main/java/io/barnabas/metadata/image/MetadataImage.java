@@ -22,6 +22,7 @@ import io.barnabas.protocol.metadata.UnfenceBrokerRecord;
 import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
 import io.barnabas.protocol.metadata.UnregisterControllerRecord;
 import io.barnabas.protocol.metadata.ZkMigrationStateRecord;
+import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -151,6 +152,17 @@ public final class MetadataImage {
 
     public MirrorImage mirror() {
         return new MirrorImage(this);
+    }
+
+    /** No lower producer id is given out, because batches that were copied or restored may have it. */
+    public long firstProducerId() {
+        return Math.max(mirror().firstProducerId(), tiers().firstProducerId());
+    }
+
+    /** Whether this cluster may give out an id that another producer has in the batches of a backup. */
+    public boolean sharesProducerIdsWith(BackupName backup, long nextIdOfBackup) {
+        boolean isOwn = backup.cluster().equals(tiers().storeName()) && nextIdOfBackup <= producerIds.nextProducerId();
+        return !isOwn && firstProducerId() <= nextIdOfBackup;
     }
 
     /** Returns the same metadata with another index. */

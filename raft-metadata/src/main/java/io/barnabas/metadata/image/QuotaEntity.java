@@ -36,7 +36,7 @@ public record QuotaEntity(Map<String, String> names) {
         return new QuotaEntity(names);
     }
 
-    static QuotaEntity of(ClientQuotaRecord record) {
+    public static QuotaEntity of(ClientQuotaRecord record) {
         var names = new TreeMap<String, String>();
         record.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
         return new QuotaEntity(names);

@@ -10,6 +10,10 @@ public record RestoredTopic(String backupKey, Uuid sourceTopicId, boolean wholeC
                 record.backupKey(), record.sourceTopicId(), record.wholeCluster(), record.hasOffsets());
     }
 
+    public boolean isFrom(String key, Uuid topicId) {
+        return backupKey.equals(key) && sourceTopicId.equals(topicId);
+    }
+
     public RestoredTopicRecord toRecord(Uuid topicId) {
         return new RestoredTopicRecord()
                 .topicId(topicId)

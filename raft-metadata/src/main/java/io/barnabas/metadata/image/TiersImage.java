@@ -9,6 +9,7 @@ import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.BackupRecord;
 import io.barnabas.protocol.metadata.ObjectStoreRecord;
+import io.barnabas.protocol.metadata.ProducerIdFloorRecord;
 import io.barnabas.protocol.metadata.RestoredTopicRecord;
 import io.barnabas.protocol.metadata.RetiredFolderRecord;
 import io.barnabas.protocol.metadata.TierPointerRecord;
@@ -26,6 +27,7 @@ import org.pcollections.TreePSet;
  * @param retired folders that no pointer names any more, and that are not yet noted in the store
  * @param newestBackup empty if the cluster has made none in this store
  * @param restored the topics that came from a backup, by their ids
+ * @param firstProducerId restored batches may have any lower producer id
  */
 public record TiersImage(
         String storeName,
@@ -34,11 +36,12 @@ public record TiersImage(
         int pointerCount,
         TreePSet<String> retired,
         Optional<NewestBackup> newestBackup,
-        TreePMap<Uuid, RestoredTopic> restored) {
+        TreePMap<Uuid, RestoredTopic> restored,
+        long firstProducerId) {
     public static final String ENABLE_KEY = "remote.storage.enable";
 
     static final TiersImage EMPTY =
-            new TiersImage("", "", TreePMap.empty(), 0, TreePSet.empty(), Optional.empty(), TreePMap.empty());
+            new TiersImage("", "", TreePMap.empty(), 0, TreePSet.empty(), Optional.empty(), TreePMap.empty(), 0);
     /** With its two or three names. */
     private static final int POINTER_BYTES = 5 * HeapWeight.ENTRY_BYTES;
 
@@ -57,7 +60,8 @@ public record TiersImage(
                 || record instanceof ObjectStoreRecord
                 || record instanceof RetiredFolderRecord
                 || record instanceof BackupRecord
-                || record instanceof RestoredTopicRecord;
+                || record instanceof RestoredTopicRecord
+                || record instanceof ProducerIdFloorRecord;
     }
 
     public Optional<StoreLayout> layout() {
@@ -92,22 +96,44 @@ public record TiersImage(
                     count,
                     retired,
                     newestBackup,
-                    restored);
+                    restored,
+                    firstProducerId);
         } else if (record instanceof RetiredFolderRecord folder) {
             var next = folder.removed() ? retired.minus(folder.folder()) : retired.plus(folder.folder());
-            return new TiersImage(storeName, storeUrl, pointers, pointerCount, next, newestBackup, restored);
+            return new TiersImage(
+                    storeName, storeUrl, pointers, pointerCount, next, newestBackup, restored, firstProducerId);
         } else if (record instanceof BackupRecord backup) {
             var newest = Optional.of(NewestBackup.of(backup));
-            return new TiersImage(storeName, storeUrl, pointers, pointerCount, retired, newest, restored);
+            return new TiersImage(
+                    storeName, storeUrl, pointers, pointerCount, retired, newest, restored, firstProducerId);
+        } else if (record instanceof ProducerIdFloorRecord floor) {
+            return new TiersImage(
+                    storeName,
+                    storeUrl,
+                    pointers,
+                    pointerCount,
+                    retired,
+                    newestBackup,
+                    restored,
+                    floor.firstProducerId());
         } else if (record instanceof RestoredTopicRecord topic) {
             return withRestored(restored.plus(topic.topicId(), RestoredTopic.of(topic)));
         }
         var store = (ObjectStoreRecord) record;
-        return new TiersImage(store.name(), store.url(), pointers, pointerCount, retired, Optional.empty(), restored);
+        return new TiersImage(
+                store.name(),
+                store.url(),
+                pointers,
+                pointerCount,
+                retired,
+                Optional.empty(),
+                restored,
+                firstProducerId);
     }
 
     private TiersImage withRestored(TreePMap<Uuid, RestoredTopic> next) {
-        return new TiersImage(storeName, storeUrl, pointers, pointerCount, retired, newestBackup, next);
+        return new TiersImage(
+                storeName, storeUrl, pointers, pointerCount, retired, newestBackup, next, firstProducerId);
     }
 
     TiersImage withoutTopic(Uuid topicId) {
@@ -126,7 +152,8 @@ public record TiersImage(
                 pointerCount - gone.size(),
                 retired.plusAll(folders),
                 newestBackup,
-                restored);
+                restored,
+                firstProducerId);
     }
 
     long heapBytes() {
@@ -141,6 +168,8 @@ public record TiersImage(
                         all().map(each -> each.getValue().toRecord(each.getKey())),
                         retired.stream().map(folder -> new RetiredFolderRecord().folder(folder)),
                         newestBackup.stream().map(NewestBackup::toRecord),
+                        Stream.of(new ProducerIdFloorRecord().firstProducerId(firstProducerId))
+                                .filter(floor -> firstProducerId > 0),
                         restored.entrySet().stream().map(each -> each.getValue().toRecord(each.getKey())))
                 .flatMap(part -> part);
     }

@@ -33,6 +33,12 @@ public final class TierCodec {
      * @throws IOException if they are damaged, or have a newer format
      */
     public static <M> M decode(String name, byte[] bytes, BiFunction<WireReader, Short, M> read) throws IOException {
+        return decode(name, bytes, Long.MAX_VALUE, read);
+    }
+
+    /** @param maxHeapBytes a message that would take more counts as damaged */
+    public static <M> M decode(String name, byte[] bytes, long maxHeapBytes, BiFunction<WireReader, Short, M> read)
+            throws IOException {
         var buffer = ByteBuffer.wrap(bytes);
         if (bytes.length < MESSAGE_AT || buffer.getInt(CRC_AT) != crc(bytes)) {
             throw new IOException(name + " is damaged: its content does not match its checksum");
@@ -41,7 +47,7 @@ public final class TierCodec {
             throw new IOException(name + " has format " + buffer.getShort(0) + ", which only a later release can read");
         }
         try {
-            return read.apply(new WireReader(buffer.position(MESSAGE_AT).slice()), VERSION);
+            return read.apply(new WireReader(buffer.position(MESSAGE_AT), maxHeapBytes), VERSION);
         } catch (MalformedMessageException e) {
             throw new IOException(name + " is damaged: " + e.getMessage(), e);
         }

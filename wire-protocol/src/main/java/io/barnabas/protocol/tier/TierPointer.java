@@ -107,6 +107,24 @@ public record TierPointer(
                 revision + 1, folder, upload, start, end, epoch, bytes, maxMs, false, sourceFolder, firstOwnEpoch);
     }
 
+    /** The first pointer of a partition that is restored from this one, and begins with a leader epoch. */
+    public TierPointer restoredInto(String newFolder, int epoch) {
+        return hasRecords()
+                ? new TierPointer(
+                        1,
+                        newFolder,
+                        lastUpload,
+                        startOffset,
+                        endOffset,
+                        lastEpoch,
+                        sizeBytes,
+                        maxTimestampMs,
+                        false,
+                        folder,
+                        epoch)
+                : first(newFolder, endOffset);
+    }
+
     /** The next pointer, once all uploads are in the partition's own folder. */
     public TierPointer restored() {
         return new TierPointer(

@@ -1,9 +1,11 @@
 package io.barnabas.broker.coordinator.group;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -27,6 +29,7 @@ import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
+import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
@@ -36,6 +39,7 @@ import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.topics.TopicHashes;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.coordinator.ConsumerGroupMetadataKey;
 import io.barnabas.protocol.coordinator.GroupMetadataKey;
@@ -397,6 +401,29 @@ public final class GroupShard implements Shard {
         offsets.commitInTransaction(request, pending, builder);
         counts.add(GroupCounts.Count.OFFSET_COMMITS, builder.records().size());
         return builder.decision();
+    }
+
+    /** Commits the offsets of a backup, also if the group has members. */
+    public Decision restoreOffsets(Moment now, String principal, OffsetCommitRequest request, Pending pending) {
+        var builder = new DecisionBuilder(now);
+        accounts.use(request.groupId(), principal);
+        offsets.restore(request, pending, builder);
+        return applied(builder);
+    }
+
+    /** Null if there is no such group. */
+    public Group group(String groupId) {
+        return groups.find(groupId);
+    }
+
+    /** A live view, in order. Null asks for all. */
+    public Collection<String> groupIdsAfter(String groupId) {
+        return groups.idsAfter(groupId);
+    }
+
+    /** Leaves out the offsets of transactions whose marker has not arrived. */
+    public void forEachCommitted(String groupId, BiConsumer<TopicPartition, CommittedOffset> action) {
+        store.forEach(groupId, action);
     }
 
     /** A response with the same error for all partitions of a commit. */

@@ -31,11 +31,13 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
+import io.barnabas.protocol.message.AlterBackupRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.AlterMoveJobRequest;
 import io.barnabas.protocol.message.AlterTierRequest;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.BackupStepRequest;
 import io.barnabas.protocol.message.BeginQuorumEpochRequest;
 import io.barnabas.protocol.message.CompactionProgressRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -515,6 +517,8 @@ class EnforcedAclsIT {
                 new MetadataFeedRequest(),
                 new FullLogDirsRequest().brokerId(UNKNOWN_NODE),
                 new AlterTierRequest().brokerId(UNKNOWN_NODE),
+                new BackupStepRequest().step((byte) -1),
+                new AlterBackupRequest().brokerId(UNKNOWN_NODE),
                 new CompactionProgressRequest(),
                 new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE),
@@ -525,6 +529,8 @@ class EnforcedAclsIT {
                 ApiKey.ALTER_MIRROR,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
+                ApiKey.LIST_BACKUPS,
+                ApiKey.BACKUP_JOB,
                 ApiKey.RESTORE_TOPIC,
                 ApiKey.ALTER_MOVE_JOB,
                 ApiKey.DESCRIBE_MOVE_JOB);
@@ -541,7 +547,9 @@ class EnforcedAclsIT {
         }
         allow("node", AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER);
         for (var request : ofNodes) {
-            int port = request instanceof CompactionProgressRequest ? nodes.brokerPort(1) : nodes.controllerPort(1);
+            int port = request instanceof CompactionProgressRequest || request instanceof BackupStepRequest
+                    ? nodes.brokerPort(1)
+                    : nodes.controllerPort(1);
             for (var user : List.of("nobody", "operator", "node")) {
                 var response = ask(user, port, request, 0).toString();
                 assertEquals(!user.equals("node"), response.contains("errorCode=" + REFUSED), user + ": " + response);

@@ -85,6 +85,16 @@ public final class Offsets {
         }
     }
 
+    /** Like {@link #commit}, for topics that do not exist yet. No member can own their partitions, so none is checked. */
+    public void restore(OffsetCommitRequest request, Pending pending, DecisionBuilder builder) {
+        var group = groups.find(request.groupId());
+        if (group == null || group.keepsOffsets()) {
+            record(request, pending, builder);
+        } else {
+            builder.reply(pending, refused(request, ErrorCode.GROUP_ID_NOT_FOUND));
+        }
+    }
+
     private boolean hasMemoryForUncommitted(OffsetCommitRequest request) {
         String id = request.groupId();
         long bytes = 0;

@@ -16,8 +16,19 @@ import joptsimple.OptionSet;
 /** Finds and runs the commands of {@code bin/barnabas} that talk to brokers. */
 public final class Commands {
     /** The first words of all commands. */
-    static final List<String> FAMILIES =
-            List.of("topic", "produce", "consume", "group", "groups", "config", "user", "acl", "mirror", "completion");
+    static final List<String> FAMILIES = List.of(
+            "topic",
+            "produce",
+            "consume",
+            "group",
+            "groups",
+            "config",
+            "user",
+            "acl",
+            "backup",
+            "restore",
+            "mirror",
+            "completion");
 
     private Commands() {}
 
@@ -32,6 +43,8 @@ public final class Commands {
             case "config" -> ConfigCommands.ALL;
             case "user" -> UserCommands.ALL;
             case "acl" -> AclCommands.ALL;
+            case "backup" -> List.of(BackupCommands.BACKUP);
+            case "restore" -> List.of(BackupCommands.RESTORE);
             case "assess" -> MirrorCheckCommands.ASSESS;
             case "mirror" -> MirrorCommands.ALL;
             case "completion" -> List.of(CompletionCommand.COMPLETION);

@@ -58,6 +58,8 @@ public final class MissingRight {
         define(new Needs("READ, WRITE and DESCRIBE_CONFIGS", "DESCRIBE and READ", "DESCRIBE and ALTER"), "mirror back");
         define(new Needs("READ and DESCRIBE_CONFIGS", DESCRIBE, DESCRIBE), "mirror verify");
         define(onAll("ALTER"), "user add", "user password", "user remove", "acl allow", "acl deny", "acl remove");
+        define(onAll("ALTER (for --list, DESCRIBE)"), "backup");
+        define(onAll("ALTER"), "restore");
         define(onAll("ALTER"), "kafka-acls --add", "kafka-acls --remove", "bootstrap-controller");
         define(
                 onAll("ALTER"),

@@ -1,0 +1,66 @@
+package io.barnabas.broker.backup;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.barnabas.protocol.message.ListBackupsResponse;
+import io.barnabas.protocol.message.ListBackupsResponse.ListedBackup;
+
+/** The backups of one broker that has a store. Thread-safe. */
+public final class BackupManager implements AutoCloseable {
+    private final BackupContext context;
+    private final BackupSteps steps;
+    private final BackupJobs jobs;
+    private final BackupSchedule schedule;
+
+    public BackupManager(BackupContext context) {
+        this.context = context;
+        steps = new BackupSteps(context);
+        var calls = new ClusterCalls(context, steps);
+        var backups = new Turns(context.threads());
+        jobs = new BackupJobs(context, calls, backups);
+        schedule = new BackupSchedule(context, calls, backups);
+    }
+
+    public void start() {
+        schedule.start();
+        jobs.forgetAbandoned();
+    }
+
+    public BackupSteps steps() {
+        return steps;
+    }
+
+    public BackupJobs jobs() {
+        return jobs;
+    }
+
+    public CompletableFuture<ListBackupsResponse> list() {
+        return context.threads().call(() -> {
+            var tiers = context.cluster().image().tiers();
+            var response = new ListBackupsResponse()
+                    .ownCluster(tiers.storeName())
+                    .restoringPartitions((int) tiers.all()
+                            .filter(each -> each.getValue().isRestoring())
+                            .count());
+            for (var backup : new BackupStore(context.tier().store()).list()) {
+                response.backups()
+                        .add(new ListedBackup()
+                                .cluster(backup.name().cluster())
+                                .name(backup.name().name())
+                                .timeMs(backup.name().timeMs())
+                                .sizeBytes(backup.sizeBytes()));
+            }
+            return response;
+        });
+    }
+
+    /** A backup that is under way is given up. The controller ends its hold when this broker leaves. */
+    @Override
+    public void close() {
+        try {
+            context.threads().close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.barnabas.broker.backup;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.NewestBackup;
+import io.barnabas.protocol.message.BackupJobResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes the automatic backups, and deletes old ones. Only the first active broker does. One step at a time. */
+final class BackupSchedule {
+    static final String INTERVAL_KEY = "remote.backup.interval.ms";
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
+    private static final long MAX_TICK_MS = 5_000;
+    private static final long MIN_TICK_MS = 50;
+    private static final long MAX_RETRY_MS = 60_000;
+    private static final long DELETION_MS = TimeUnit.HOURS.toMillis(1);
+
+    private final BackupContext context;
+    private final ClusterCalls calls;
+    private final Turns turns;
+    private final long intervalMs;
+
+    private long notBeforeMs = Long.MIN_VALUE;
+    private long nextDeletionMs = Long.MIN_VALUE;
+    /** The newest backup when old ones were last deleted. */
+    private String keptKey = "";
+
+    BackupSchedule(BackupContext context, ClusterCalls calls, Turns turns) {
+        this.context = context;
+        this.calls = calls;
+        this.turns = turns;
+        intervalMs = context.config().longValue(INTERVAL_KEY);
+    }
+
+    void start() {
+        long tickMs = intervalMs > 0 ? Math.max(MIN_TICK_MS, Math.min(MAX_TICK_MS, intervalMs / 4)) : MAX_TICK_MS;
+        var unused = context.after(tickMs).thenCompose(due -> tick()).whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                LOG.error("The automatic backups failed unexpectedly, and go on", failure);
+            }
+            start();
+        });
+    }
+
+    private CompletableFuture<Void> tick() {
+        var image = context.cluster().image();
+        boolean isInCharge = context.tier().isFirstActiveBroker()
+                && context.tiers().mark().layout().isPresent();
+        if (!isInCharge) {
+            note(StoreWork.DELETE, "old backups", null);
+        }
+        if (isInCharge && isDue(image)) {
+            return context.steadyMs() >= notBeforeMs
+                            && BackupRun.obstacle(image).isEmpty()
+                    ? backUp()
+                    : CompletableFuture.completedFuture(null);
+        }
+        note(StoreWork.BACKUP, "the cluster", null);
+        return isInCharge ? deleteOld(image) : CompletableFuture.completedFuture(null);
+    }
+
+    /** An idle cluster is backed up too: only reading all offsets shows that it is idle, and then one PUT is left. */
+    private boolean isDue(MetadataImage image) {
+        return intervalMs > 0
+                && image.tiers().pointerCount() > 0
+                && image.tiers()
+                        .newestBackup()
+                        .filter(newest -> Math.abs(context.nowMs() - newest.timeMs()) < intervalMs)
+                        .isEmpty();
+    }
+
+    private CompletableFuture<Void> backUp() {
+        return turns.take(() -> {
+                    // A backup by command may have had its turn before.
+                    var image = context.cluster().image();
+                    boolean withUsers = image.tiers()
+                            .newestBackup()
+                            .map(NewestBackup::withUsers)
+                            .orElse(false);
+                    return isDue(image)
+                            ? new BackupRun(context, calls, withUsers).run()
+                            : CompletableFuture.<BackupJobResponse>completedFuture(null);
+                })
+                .handleAsync(
+                        (result, failure) -> {
+                            notBeforeMs = context.steadyMs()
+                                    + Math.min(intervalMs / 2, failure == null ? Long.MAX_VALUE : MAX_RETRY_MS);
+                            note(StoreWork.BACKUP, "the cluster", failure);
+                            return context.cluster().image();
+                        },
+                        context.threads())
+                .thenCompose(this::deleteOld);
+    }
+
+    private CompletableFuture<Void> deleteOld(MetadataImage image) {
+        var newest = image.tiers().newestBackup().orElse(null);
+        if (newest == null || (newest.key().equals(keptKey) && context.steadyMs() < nextDeletionMs)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long beforeMs = Math.min(
+                newest.timeMs(), context.nowMs() - context.tier().config().get().deleteDelayMs());
+        return context.threads()
+                .call(() -> {
+                    new BackupStore(context.tier().store())
+                            .deleteBefore(context.tiers().mark().verify(), beforeMs);
+                    return null;
+                })
+                .handle((nothing, failure) -> {
+                    keptKey = newest.key();
+                    nextDeletionMs = context.steadyMs() + (failure == null ? DELETION_MS : MAX_TICK_MS);
+                    note(StoreWork.DELETE, "old backups", failure);
+                    return null;
+                });
+    }
+
+    private void note(StoreWork work, String subject, Throwable failure) {
+        var reason = failure == null
+                ? null
+                : new IOException(BackupFailures.message(failure).replaceFirst("\\.$", ""));
+        context.tier().problems().note(work, subject, reason);
+    }
+}

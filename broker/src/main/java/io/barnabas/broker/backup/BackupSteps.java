@@ -1,0 +1,51 @@
+package io.barnabas.broker.backup;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.BackupStepRequest;
+import io.barnabas.protocol.message.BackupStepResponse;
+import io.barnabas.protocol.move.EnumCodes;
+
+/** Does what the broker that runs a backup or a restore asks of this one. Thread-safe. */
+public final class BackupSteps {
+    private final BackupContext context;
+
+    BackupSteps(BackupContext context) {
+        this.context = context;
+    }
+
+    public CompletableFuture<BackupStepResponse> answer(BackupStepRequest request) {
+        if (request.step() < 0 || request.step() >= BackupStep.values().length) {
+            return CompletableFuture.failedFuture(BackupFailures.refusal("There is no step " + request.step() + "."));
+        }
+        return metadataAt(request.metadataIndex()).thenCompose(image -> switch (EnumCodes.decode(
+                BackupStep.values(), request.step())) {
+            case READ_OFFSETS -> new OffsetsReader(context, image).read(request.shard(), request.afterGroupId());
+            case CHECK_OFFSETS -> new OffsetsWriter(context, request).check();
+            case WRITE_OFFSETS -> new OffsetsWriter(context, request).write();
+            case UPLOAD -> new LeaderSteps(context, image).upload(request.partitions());
+            case RESTORE_PROGRESS ->
+                CompletableFuture.completedFuture(new LeaderSteps(context, image).progress(request.partitions()));
+        });
+    }
+
+    /** The metadata of this broker once it has reached an index. Completes on a thread of the backups. */
+    CompletableFuture<MetadataImage> metadataAt(long index) {
+        return context.atMost(ClusterCalls.PATIENCE_MS, context.cluster().applied(index))
+                .thenApplyAsync(
+                        done -> {
+                            var image = context.cluster().image();
+                            if (image.index() < index) {
+                                throw new ApiException(
+                                        ErrorCode.REQUEST_TIMED_OUT,
+                                        "The metadata of broker "
+                                                + context.tier().brokerId() + " is behind.");
+                            }
+                            return image;
+                        },
+                        context.threads());
+    }
+}

@@ -1,0 +1,87 @@
+package io.barnabas.broker.backup;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.barnabas.broker.text.Size;
+import io.barnabas.protocol.tier.BackupData;
+import io.barnabas.protocol.tier.BackupName;
+import io.barnabas.protocol.tier.GroupOffsetsData;
+import io.barnabas.protocol.tier.StoreLayout;
+import io.barnabas.protocol.tier.TierCodec;
+import io.barnabas.storage.remote.ObjectStore;
+
+/** The objects of the backups. Its methods block. */
+record BackupStore(ObjectStore store) {
+    /** Making or reading a backup takes up to four times as much heap. */
+    static final int MAX_BYTES = (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    private static final long MAX_HEAP_BYTES = 3L * MAX_BYTES;
+    private static final int MAX_LISTED = 100_000;
+
+    record StoredBackup(BackupName name, long sizeBytes) {}
+
+    /** The backups of all clusters, by cluster and then by time. */
+    List<StoredBackup> list() throws IOException {
+        var found = new ArrayList<StoredBackup>();
+        store.list(StoreLayout.BACKUPS, page -> {
+            page.forEach(object -> BackupName.ofKey(object.key())
+                    .ifPresent(name -> found.add(new StoredBackup(name, object.sizeBytes()))));
+            if (found.size() > MAX_LISTED) {
+                throw new IOException(
+                        "The store has more than " + MAX_LISTED + " backups. Delete those of clusters that are gone");
+            }
+            return true;
+        });
+        return found;
+    }
+
+    void write(BackupName name, BackupData backup) throws IOException {
+        var bytes = TierCodec.encode(backup);
+        requireFits(bytes.length);
+        // A backup that this heap cannot read again would be worse than none.
+        decode(name, bytes);
+        store.put(name.key(), bytes);
+    }
+
+    static void requireFits(long bytes) {
+        if (bytes > MAX_BYTES) {
+            throw BackupFailures.refusal(
+                    "The backup has more than " + new Size(MAX_BYTES)
+                            + " of topics, offsets and settings. The limit is a sixteenth of the broker's heap, and at most 256 MiB.");
+        }
+    }
+
+    BackupData read(StoredBackup backup) throws IOException {
+        requireFits(backup.sizeBytes);
+        return decode(backup.name, store.get(backup.name.key(), MAX_BYTES));
+    }
+
+    private static BackupData decode(BackupName name, byte[] bytes) throws IOException {
+        return TierCodec.decode("The backup " + name.key(), bytes, MAX_HEAP_BYTES, BackupData::read);
+    }
+
+    static GroupOffsetsData offsets(byte[] page) {
+        try {
+            return TierCodec.decode("A page of offsets", page, MAX_HEAP_BYTES, GroupOffsetsData::read);
+        } catch (IOException e) {
+            throw BackupFailures.refusal(e.getMessage());
+        }
+    }
+
+    /** Deletes the backups of a cluster from before a time. */
+    void deleteBefore(StoreLayout layout, long timeMs) throws IOException {
+        store.list(layout.backups(), page -> {
+            var old = page.stream()
+                    .flatMap(object -> BackupName.ofKey(object.key()).stream())
+                    .filter(name -> name.timeMs() < timeMs)
+                    .map(BackupName::key)
+                    .toList();
+            if (!old.isEmpty()) {
+                store.delete(old);
+            }
+            return !old.isEmpty();
+        });
+    }
+}

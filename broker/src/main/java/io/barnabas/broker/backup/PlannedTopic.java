@@ -1,0 +1,55 @@
+package io.barnabas.broker.backup;
+
+import java.util.SortedMap;
+
+import io.barnabas.metadata.controller.RecordBatchCodec;
+import io.barnabas.metadata.image.RestoredTopic;
+import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.message.AlterBackupRequest.ConfigToRestore;
+import io.barnabas.protocol.message.AlterBackupRequest.TopicToRestore;
+import io.barnabas.protocol.tier.BackupData.BackupTopic;
+import io.barnabas.protocol.tier.TierPointer;
+
+/**
+ * One topic of a restore.
+ *
+ * @param name its name in this cluster
+ * @param pointers those of the backup, by partition, without what the store has lost
+ * @param earlier null unless an earlier run has created the topic
+ */
+record PlannedTopic(
+        BackupTopic saved,
+        String name,
+        short replicationFactor,
+        SortedMap<String, String> configs,
+        SortedMap<Integer, TierPointer> pointers,
+        RestoredTopic earlier) {
+    boolean isNew() {
+        return earlier == null;
+    }
+
+    boolean needsOffsets() {
+        return isNew() || !earlier.hasOffsets();
+    }
+
+    /** How many metadata records create it. */
+    long recordCount() {
+        return 2L + saved.partitionCount() + pointers.size() + configs.size();
+    }
+
+    TopicToRestore toRequest() {
+        var records = pointers.entrySet().stream()
+                .map(each -> each.getValue().toRecord(new PartitionId(saved.topicId(), each.getKey())))
+                .toList();
+        return new TopicToRestore()
+                .name(name)
+                .sourceTopicId(saved.topicId())
+                .partitionCount(saved.partitionCount())
+                .replicationFactor(replicationFactor)
+                .highestEpoch(saved.highestEpoch())
+                .configs(configs.entrySet().stream()
+                        .map(each -> new ConfigToRestore().name(each.getKey()).value(each.getValue()))
+                        .toList())
+                .pointers(RecordBatchCodec.encode(records));
+    }
+}

@@ -1,0 +1,219 @@
+package io.barnabas.broker.backup;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.backup.BackupStore.StoredBackup;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AlterBackupRequest;
+import io.barnabas.protocol.message.BackupJobRequest;
+import io.barnabas.protocol.message.BackupJobResponse;
+import io.barnabas.protocol.message.BackupJobResponse.JobTopic;
+import io.barnabas.protocol.tier.BackupAction;
+import io.barnabas.protocol.tier.BackupData;
+
+/**
+ * Restores one backup. The committed offsets come before their topics: no consumer can then begin without them, and a
+ * repetition, which skips the topics that exist, never sets a group back.
+ */
+final class RestoreRun implements BackupTask {
+    /** Of the topics in one request to the controller, unless it has only one. */
+    private static final int PORTION_RECORDS = 2_000;
+
+    private final BackupContext context;
+    private final ClusterCalls calls;
+    private final BackupJobRequest request;
+    private final String requester;
+    private final BackupStore store;
+    private final RestoreFindings findings;
+    private volatile String step = "waiting for its turn";
+    /** Null until the topics exist. */
+    private volatile CopyWatch copies;
+
+    // Each step hands these on to the next. The backup itself is read again for the run, so that a plan takes little
+    // heap.
+    private StoredBackup chosen;
+    private List<PlannedTopic> topics;
+    private boolean withDefaults;
+    private final Set<String> problems = new LinkedHashSet<>();
+    /** What is left out with consent, although the plan could not name it. */
+    private final Set<String> accepted = new LinkedHashSet<>();
+
+    RestoreRun(BackupContext context, ClusterCalls calls, BackupJobRequest request, String requester) {
+        this.context = context;
+        this.calls = calls;
+        this.request = request;
+        this.requester = requester;
+        store = new BackupStore(context.tier().store());
+        findings = new RestoreFindings(request.acceptMissing());
+    }
+
+    @Override
+    public BackupJobResponse progress() {
+        return copies == null ? new BackupJobResponse().step(step) : copies.progress();
+    }
+
+    private boolean isWhole() {
+        return request.topics().isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<BackupJobResponse> plan() {
+        if (!request.newName().isEmpty() && request.topics().size() != 1) {
+            return CompletableFuture.failedFuture(BackupFailures.refusal("Only one topic can get another name."));
+        }
+        step = "looking for the backup";
+        return new StoreReadiness(context, calls).await().thenCompose(image -> context.threads()
+                .call(() -> {
+                    chosen = new BackupChoice(store, image, request).choose();
+                    return store.read(chosen);
+                })
+                .thenCompose(backup -> plan(image, backup)));
+    }
+
+    private CompletableFuture<BackupJobResponse> plan(MetadataImage image, BackupData backup) {
+        step = "checking the objects";
+        return new TopicsPlanner(context, image, request, chosen.name(), findings)
+                .plan(backup.topics())
+                .thenCompose(planned -> {
+                    topics = planned;
+                    withDefaults = SavedTopics.of(image).count()
+                            == topics.stream().filter(topic -> !topic.isNew()).count();
+                    var offsets = new RestoredOffsets(context, calls, requester, backup, topics);
+                    var groups = offsets.describe(findings);
+                    noteLosses(image, backup);
+                    return createTopics(backup, true, findings::obstacle)
+                            .thenCompose(done -> offsets.check(findings::missing))
+                            .thenCompose(done -> isWhole()
+                                    ? settings(backup).plan(image, findings)
+                                    : CompletableFuture.completedFuture(null))
+                            .thenApply(done -> response()
+                                    .topics(rows(groups))
+                                    .notes(findings.notes())
+                                    .problems(findings.obstacles()));
+                });
+    }
+
+    private void noteLosses(MetadataImage image, BackupData backup) {
+        if (topics.stream().anyMatch(PlannedTopic::isNew)) {
+            findings.note("Records from after " + Sentences.time(chosen.name().timeMs())
+                    + " may be missing, and new records will get their offsets.");
+            findings.note(
+                    "Groups may read records again, and a transaction of that time may be in only some of its partitions.");
+            if (image.producerIds().nextProducerId() > 0
+                    && image.sharesProducerIdsWith(chosen.name(), backup.nextProducerId())) {
+                findings.note(
+                        "Restart the producers that are connected now before they write to a restored topic. Their ids may be in it.");
+            }
+        }
+        if (!isWhole() && !chosen.name().cluster().equals(image.tiers().storeName())) {
+            findings.note("With --topics, no ACLs, quotas, users or other configs are restored.");
+        }
+    }
+
+    private BackupJobResponse response() {
+        var name = chosen.name();
+        return new BackupJobResponse()
+                .cluster(name.cluster())
+                .backup(name.name())
+                .timeMs(name.timeMs());
+    }
+
+    private List<JobTopic> rows(Map<Uuid, Integer> groups) {
+        return topics.stream()
+                .map(topic -> {
+                    var row = TopicRows.of(topic.saved(), topic.pointers().values())
+                            .name(topic.name())
+                            .replicationFactor(topic.replicationFactor())
+                            .groups(groups.getOrDefault(topic.saved().topicId(), 0));
+                    return topic.isNew() ? row : row.remark("created earlier");
+                })
+                .toList();
+    }
+
+    private RestoredSettings settings(BackupData backup) {
+        return new RestoredSettings(context, calls, requester, isWhole() ? backup : new BackupData(), withDefaults);
+    }
+
+    @Override
+    public CompletableFuture<BackupJobResponse> run() {
+        return context.threads()
+                .call(() -> store.read(chosen))
+                .thenCompose(backup -> {
+                    var settings = settings(backup);
+                    var offsets = new RestoredOffsets(context, calls, requester, backup, topics);
+                    List<Map.Entry<String, Supplier<CompletableFuture<?>>>> steps = List.of(
+                            Map.entry("restoring configs and quotas", () -> settings.addLimits(this::leftOut)),
+                            Map.entry("restoring the offsets of the groups", () -> offsets.commit(this::leftOut)),
+                            Map.entry("creating the topics", () -> createTopics(backup, false, problems::add)),
+                            Map.entry("restoring share groups", () -> offsets.startShareGroups(this::leftOut)),
+                            Map.entry("restoring share groups", this::noteOffsets),
+                            Map.entry("restoring ACLs and users", () -> settings.addPermissions(this::leftOut)));
+                    // After a problem, a later step would let applications begin on what is incomplete.
+                    return context.each(steps, next -> {
+                        step = next.getKey();
+                        return problems.isEmpty() ? next.getValue().get() : CompletableFuture.completedFuture(null);
+                    });
+                })
+                .thenApply(done -> response().problems(List.copyOf(problems)).notes(List.copyOf(accepted)));
+    }
+
+    private void leftOut(String sentence) {
+        if (!findings.hasNamed(sentence)) {
+            (request.acceptMissing() ? accepted : problems).add(sentence);
+        }
+    }
+
+    private CompletableFuture<Void> createTopics(BackupData backup, boolean validateOnly, Consumer<String> refusals) {
+        var portions = new ArrayList<List<PlannedTopic>>();
+        long records = PORTION_RECORDS;
+        for (var topic : topics.stream().filter(PlannedTopic::isNew).toList()) {
+            records += topic.recordCount();
+            if (portions.isEmpty() || records > PORTION_RECORDS) {
+                portions.add(new ArrayList<>());
+                records = topic.recordCount();
+            }
+            portions.get(portions.size() - 1).add(topic);
+        }
+        return context.each(portions, portion -> calls.controller(
+                        BackupAction.RESTORE_TOPICS,
+                        new AlterBackupRequest()
+                                .requester(requester)
+                                .validateOnly(validateOnly)
+                                .backupKey(chosen.name().key())
+                                .wholeCluster(isWhole())
+                                .nextProducerId(backup.nextProducerId())
+                                .topics(portion.stream()
+                                        .map(PlannedTopic::toRequest)
+                                        .toList()))
+                .thenAccept(response -> response.refusals().forEach(refusals)));
+    }
+
+    private CompletableFuture<?> noteOffsets() {
+        var image = context.cluster().image();
+        var ids = topics.stream()
+                .flatMap(topic -> Stream.ofNullable(image.topics().byName(topic.name())))
+                .map(TopicImage::id)
+                .toList();
+        return calls.controller(BackupAction.NOTE_OFFSETS, new AlterBackupRequest().topicIds(ids));
+    }
+
+    @Override
+    public CompletableFuture<BackupJobResponse> watch(BackupJobResponse result, BooleanSupplier isWanted) {
+        if (!result.problems().isEmpty()) {
+            return CompletableFuture.completedFuture(result);
+        }
+        copies = new CopyWatch(context, calls, chosen.name(), topics);
+        return copies.await(isWanted).thenApply(result::problems);
+    }
+}

@@ -1,0 +1,161 @@
+package io.barnabas.broker.tool.command;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+import io.barnabas.broker.client.BackupAdmin;
+import io.barnabas.broker.client.BackupAdmin.RestoreSelection;
+import io.barnabas.broker.text.Size;
+import io.barnabas.broker.text.Table;
+import joptsimple.OptionParser;
+
+/** {@code barnabas backup} and {@code barnabas restore}. */
+final class BackupCommands {
+    private static final String LIST = "list";
+    private static final String WITH_USERS = "with-users";
+    private static final String FROM = "from";
+    private static final String BACKUP_NAME = "backup";
+    private static final String TOPICS = "topics";
+    private static final String AS = "as";
+    private static final String REPLICAS = "replication-factor";
+    private static final String CONFIG = "config";
+    private static final String ACCEPT_MISSING = "accept-missing";
+    private static final String YES = "yes";
+
+    static final Command BACKUP = new Command(
+            "backup",
+            "",
+            "Uploads the newest records, and saves offsets, configs, ACLs and quotas in the object store.",
+            BackupCommands::backupOptions,
+            BackupCommands::backup);
+    static final Command RESTORE = new Command(
+            "restore",
+            "",
+            "Restores a cluster or some topics from a backup in the object store.",
+            BackupCommands::restoreOptions,
+            BackupCommands::restore);
+
+    private BackupCommands() {}
+
+    private static void backupOptions(OptionParser parser) {
+        parser.accepts(LIST, "only lists the backups of all clusters in the store");
+        parser.accepts(
+                WITH_USERS,
+                "also saves the SCRAM keys, as the automatic backups then do until the next command without it");
+        Call.json(parser);
+    }
+
+    private static void restoreOptions(OptionParser parser) {
+        parser.accepts(FROM, "the id of the cluster that has made the backup, if the store has several")
+                .withRequiredArg()
+                .describedAs("CLUSTER");
+        parser.accepts(BACKUP_NAME, "the backup; if not given, the newest that has the topics")
+                .withRequiredArg()
+                .describedAs("NAME");
+        parser.accepts(TOPICS, "only these topics and their offsets")
+                .withRequiredArg()
+                .withValuesSeparatedBy(',')
+                .describedAs("TOPIC,...");
+        parser.accepts(AS, "another name for the topic").withRequiredArg().describedAs("NAME");
+        parser.accepts(REPLICAS, "that of all restored topics; if not given, each keeps its own")
+                .withRequiredArg()
+                .describedAs("N");
+        parser.accepts(CONFIG, "a config of all restored topics; may be given several times")
+                .withRequiredArg()
+                .describedAs("KEY=VALUE");
+        parser.accepts(
+                ACCEPT_MISSING, "goes on without lost objects, and without offsets or settings that are refused");
+        parser.accepts(YES, "carries out the plan, which is otherwise only shown");
+        Call.json(parser);
+    }
+
+    private static void backup(Call call) {
+        if (call.has(LIST)) {
+            if (call.has(WITH_USERS)) {
+                throw new IllegalArgumentException("--list makes no backup, so it takes no --with-users.");
+            }
+            list(call);
+            return;
+        }
+        var job = new BackupJobView(call, admin -> admin.backup(call.has(WITH_USERS), call.platform()));
+        var plan = job.plan();
+        job.say(plan.notes());
+        job.requireNone(plan.problems(), "No backup was made.");
+        var result = job.run();
+        job.printTopics(result);
+        job.say(result.notes());
+        job.say(List.of("The backup " + result.backup() + " of cluster " + result.cluster() + " is complete."));
+    }
+
+    private static void list(Call call) {
+        var response = new BackupAdmin(call.client()).list();
+        var table = new Table("cluster", "backup", "time", "size", "thisCluster");
+        for (var backup : response.backups()) {
+            table.row(
+                    backup.cluster(),
+                    backup.name(),
+                    Instant.ofEpochMilli(backup.timeMs())
+                            .truncatedTo(ChronoUnit.SECONDS)
+                            .toString(),
+                    new Size(backup.sizeBytes()),
+                    backup.cluster().equals(response.ownCluster()));
+        }
+        if (table.isEmpty() && !call.wantsJson()) {
+            call.streams().err().println("The store has no backups.");
+        } else {
+            call.print(table);
+        }
+        if (response.restoringPartitions() > 0) {
+            call.streams()
+                    .err()
+                    .println("Partitions whose objects a restore is still copying: " + response.restoringPartitions());
+        }
+    }
+
+    private static void restore(Call call) {
+        var selection = selection(call);
+        var job = new BackupJobView(call, admin -> admin.restore(selection, call.platform()));
+        var plan = job.plan();
+        job.say(List.of("From the backup " + plan.backup() + " of cluster " + plan.cluster() + ":"));
+        job.printTopics(plan);
+        job.say(plan.notes());
+        job.requireNone(plan.problems(), "Nothing was changed.");
+        if (!call.has(YES)) {
+            job.say(List.of("Nothing was changed. Add --yes to restore this."));
+            return;
+        }
+        var result = job.run();
+        job.say(result.notes());
+        job.requireNone(result.problems(), "The restore is not complete. Repeat the command to go on with it.");
+        job.say(List.of("The restore is complete, and no longer needs the objects of the backup."));
+    }
+
+    private static RestoreSelection selection(Call call) {
+        var topics = call.values(TOPICS).stream().distinct().toList();
+        // An empty shell variable must not widen the restore.
+        if (call.has(TOPICS) && (topics.isEmpty() || topics.contains(""))) {
+            throw new IllegalArgumentException("--topics needs the names of topics.");
+        }
+        for (var option : List.of(FROM, BACKUP_NAME, AS)) {
+            if (call.value(option).filter(String::isEmpty).isPresent()) {
+                throw new IllegalArgumentException("--" + option + " needs a name.");
+            }
+        }
+        if (call.has(AS) && topics.size() != 1) {
+            throw new IllegalArgumentException("--as is for one topic, which --topics names.");
+        }
+        int replicas = call.number(REPLICAS).orElse(0);
+        if (call.has(REPLICAS) && (replicas < 1 || replicas > Short.MAX_VALUE)) {
+            throw new IllegalArgumentException("--" + REPLICAS + " needs a number from 1 to " + Short.MAX_VALUE + ".");
+        }
+        return new RestoreSelection(
+                call.value(FROM).orElse(""),
+                call.value(BACKUP_NAME).orElse(""),
+                topics,
+                call.value(AS).orElse(""),
+                (short) replicas,
+                TopicCommands.configs(call.values(CONFIG)),
+                call.has(ACCEPT_MISSING));
+    }
+}
