@@ -137,15 +137,15 @@ final class MirrorCopy {
         return partition.log().latestEpoch().orElse(MirrorRules.NONE);
     }
 
-    /** Of all copied batches; −1 if there is none. It may need the disk, so the worker finds it. */
+    /**
+     * Of all copied batches; −1 if there is none. It may need the disk, so the worker finds it. Precondition: the log is
+     * compacted, and so whole on the disk even if it is tiered.
+     */
     CompletionStage<Long> maxTimestampMs() {
         var found = new CompletableFuture<Long>();
         partition.worker().execute(() -> {
             try {
-                var tier = partition.tier();
-                long uploadedMs =
-                        tier == null ? MirrorRules.NONE : tier.pointer().maxTimestampMs();
-                found.complete(Math.max(uploadedMs, partition.log().maxTimestampMs()));
+                found.complete(partition.log().maxTimestampMs());
             } catch (StorageException | RuntimeException e) {
                 found.completeExceptionally(e);
             }
