@@ -30,7 +30,7 @@ import {Table} from './table.js';
 /** @type {Column[]} */
 const COLUMNS = [
   {title: 'Partition', value: one => one.partition, number: true},
-  {title: 'Store', value: one => one.problem ?? '', show: one => one.problem ? badge('fails', 'bad') : badge('works', 'good'), wide: true},
+  {title: 'Problem', value: one => one.problem ?? '', show: one => one.problem ? badge('the store fails', 'bad') : 'none', wide: true},
   {title: 'Local size', value: one => one.localBytes, show: one => bytes(one.localBytes), number: true},
   {title: 'Remote size', value: one => one.remoteBytes, show: one => bytes(one.remoteBytes), number: true},
   {title: 'Local start', value: one => Number(one.localStart), show: one => count(BigInt(one.localStart)), number: true},

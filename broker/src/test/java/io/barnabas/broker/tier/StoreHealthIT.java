@@ -1,10 +1,13 @@
 package io.barnabas.broker.tier;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+
+import javax.management.ObjectName;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
@@ -117,6 +120,21 @@ class StoreHealthIT {
         topics.admin().deleteTopics(List.of("orders")).all().get();
         Wait.until(() -> Double.isNaN(metric(KAFKAS + "remotecopybytes_total" + ORDERS)));
         assertEquals(bytes, metric(KAFKAS + "remotecopybytes_total "));
+    }
+
+    @Test
+    void beansHaveKafkasNames() throws Exception {
+        var beans = ManagementFactory.getPlatformMBeanServer();
+        startWithUploads();
+        topics.set("orders", "retention.bytes", "200000");
+
+        var share = new ObjectName(
+                "kafka.log.remote:type=RemoteLogManager,name=RetentionSizeInPercent,topic=orders,partition=0");
+        Wait.until(() ->
+                beans.isRegistered(share) && beans.getAttribute(share, "Value").equals(50));
+        var copied = new ObjectName("kafka.server:type=BrokerTopicMetrics,name=RemoteCopyBytesPerSec,topic=orders");
+        Wait.until(() -> beans.isRegistered(copied) && (Long) beans.getAttribute(copied, "Count") > 100_000);
+        assertEquals("bytes", beans.getAttribute(copied, "EventType"));
     }
 
     @Test

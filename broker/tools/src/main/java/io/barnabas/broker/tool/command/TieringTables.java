@@ -3,16 +3,16 @@ package io.barnabas.broker.tool.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import io.barnabas.broker.client.TieringReport;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
-import io.barnabas.protocol.message.DescribeTieringResponse.PartitionTiering;
 
 /** What {@code barnabas topic describe} adds for a tiered topic. */
 record TieringTables(TieringReport report) {
+    private static final int MOST_PROBLEMS = 5;
+
     /** Adds nothing for a topic that is not tiered. */
     void addTo(Map<String, Object> json) {
         if (!report.partitions().isEmpty()) {
@@ -34,12 +34,22 @@ record TieringTables(TieringReport report) {
             lines.add("");
             lines.addAll(table().lines());
             lines.add("");
-            report.partitions().values().stream()
-                    .map(PartitionTiering::problem)
-                    .filter(Objects::nonNull)
-                    .distinct()
-                    .forEach(problem -> lines.add(Table.visible(problem)));
+            lines.addAll(problems());
             lines.add(backup());
+        }
+        return lines;
+    }
+
+    private List<String> problems() {
+        var failing = report.partitions().values().stream()
+                .filter(each -> each.problem() != null)
+                .toList();
+        var lines = new ArrayList<String>();
+        failing.stream()
+                .limit(MOST_PROBLEMS)
+                .forEach(each -> lines.add("Partition " + each.index() + ": " + Table.visible(each.problem())));
+        if (failing.size() > MOST_PROBLEMS) {
+            lines.add("... and " + (failing.size() - MOST_PROBLEMS) + " more; --json has all");
         }
         return lines;
     }
