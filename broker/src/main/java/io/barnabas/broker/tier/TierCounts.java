@@ -1,8 +1,9 @@
 package io.barnabas.broker.tier;
 
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.TieredReplica;
@@ -39,15 +40,22 @@ public final class TierCounts {
         }
     }
 
-    private static final int COUNTS = TierCount.values().length;
+    private final Map<TierCount, LongAdder> totals = zeros();
+    private final Map<String, Map<TierCount, LongAdder>> byTopic = new ConcurrentHashMap<>();
 
-    private final AtomicLongArray totals = new AtomicLongArray(COUNTS);
-    private final Map<String, AtomicLongArray> byTopic = new ConcurrentHashMap<>();
+    private static Map<TierCount, LongAdder> zeros() {
+        var counts = new EnumMap<TierCount, LongAdder>(TierCount.class);
+        for (var count : TierCount.values()) {
+            counts.put(count, new LongAdder());
+        }
+        return counts;
+    }
 
     void add(TierCount count, TieredReplica replica, long amount) {
-        totals.addAndGet(count.ordinal(), amount);
-        byTopic.computeIfAbsent(replica.partition().name().topic(), topic -> new AtomicLongArray(COUNTS))
-                .addAndGet(count.ordinal(), amount);
+        totals.get(count).add(amount);
+        byTopic.computeIfAbsent(replica.partition().name().topic(), topic -> zeros())
+                .get(count)
+                .add(amount);
     }
 
     /**
@@ -69,8 +77,8 @@ public final class TierCounts {
     void list(MetricSink sink) {
         for (var count : TierCount.values()) {
             var metric = count.metric();
-            sink.add(metric, () -> (double) totals.get(count.ordinal()), "");
-            byTopic.forEach((topic, counts) -> sink.add(metric, () -> (double) counts.get(count.ordinal()), topic));
+            sink.add(metric, totals.get(count)::sum, "");
+            byTopic.forEach((topic, counts) -> sink.add(metric, counts.get(count)::sum, topic));
         }
     }
 }

@@ -14,7 +14,7 @@ import io.barnabas.protocol.message.DescribeTieringResponse.PartitionTiering;
 
 /** Asks brokers about tiered storage. Those of Apache Kafka and of older releases have nothing to say. */
 public record TieringAdmin(Client client) {
-    /** @param topic null for all */
+    /** Describes the tiered partitions of a topic, or of all for null. */
     public TieringReport describe(Collection<Integer> brokers, String topic) {
         return ask(brokers, topic, Integer.MAX_VALUE);
     }
