@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.recovery.ProducerRebuild;
 
 /** Removes records from the start of a log. Only the log's owner uses this class. */
 final class Trimming {
@@ -63,7 +64,7 @@ final class Trimming {
         if (count == 0) {
             return 0;
         }
-        leaveToStore(chain.all().get(count).baseOffset());
+        leaveToStore(chain.all().get(count).baseOffset(), nowMs);
         // A tiered log that is short of space deletes early, and needs the space now.
         boolean isUrgent =
                 log.tiered.isTiered() && log.context.directory().reserve().isShort();
@@ -85,9 +86,12 @@ final class Trimming {
     }
 
     /** If the disk is full, the deletion goes on: a restart then only forgets what the deleted segments said. */
-    private void leaveToStore(long offset) throws StorageException {
+    private void leaveToStore(long offset, long nowMs) throws StorageException {
         try {
             if (log.tiered.startOffset() < offset) {
+                // Recovery finds epochs and producers in the batches, but these will be gone.
+                log.epochs.flush();
+                ProducerRebuild.ensureSnapshot(log.producers, log.chain.all(), log.localStartOffset, offset, nowMs);
                 log.producers.leaveToStore(offset);
             }
         } catch (IOException e) {

@@ -77,6 +77,28 @@ public final class ProducerRebuild {
         }
     }
 
+    /**
+     * Writes the snapshot at the base offset of a segment, if a crash has lost or damaged it. This does not change the
+     * ledger.
+     */
+    public static void ensureSnapshot(
+            ProducerLedger producers, List<Segment> segments, long logStartOffset, long offset, long nowMs)
+            throws IOException {
+        if (producers.producerCount() == 0) {
+            return;
+        }
+        var earlier = producers.earlier(logStartOffset, offset, nowMs);
+        long from = earlier.endOffset();
+        if (from < offset) {
+            for (var segment : segments) {
+                if (segment.baseOffset() < offset && segment.sizeBytes() > 0) {
+                    replay(earlier, segment, from, offset, false);
+                }
+            }
+            earlier.takeSnapshot(offset, false);
+        }
+    }
+
     private static void replay(
             ProducerLedger producers, Segment segment, long from, long endOffset, boolean fillTransactionIndex)
             throws IOException {
