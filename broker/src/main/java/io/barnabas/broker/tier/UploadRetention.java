@@ -62,11 +62,17 @@ final class UploadRetention {
 
     /** The log start by the local segments, if they are the whole log. This needs no store. Blocks. */
     long localStart() throws IOException {
+        if (!isWhole() || !applies()) {
+            return 0;
+        }
+        long start = replica.log().deletableUpTo(context.clock().nowMs());
+        // If local retention has come between, this is the new local start, and the uploads before it would be lost.
+        return isWhole() ? start : 0;
+    }
+
+    private boolean isWhole() {
         var view = replica.log().view();
-        boolean isWhole = view.localStartOffset() == view.logStartOffset();
-        return isWhole && applies()
-                ? replica.log().deletableUpTo(context.clock().nowMs())
-                : 0;
+        return view.localStartOffset() == view.logStartOffset();
     }
 
     /** The log start by the uploads. Blocks. */
