@@ -1,11 +1,14 @@
 package io.barnabas.broker.tier;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
 
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.remote.UploadIndex;
 import io.barnabas.storage.remote.UploadName;
+import io.barnabas.storage.remote.UploadSummary;
 import io.barnabas.storage.remote.UploadedLog;
 
 /** Finds what an outdated pointer should be, from the uploads in its folder. */
@@ -34,15 +37,22 @@ final class PointerSearch {
                     .ifPresent(this::consider));
             return true;
         });
-        var best = furthest();
-        var found = old;
-        if (best != null
-                && best.summary().endOffset() >= old.endOffset()
-                && best.summary().endOffset() > old.startOffset()) {
-            long start = Math.max(old.startOffset(), best.logStartOffset());
-            found = old.next(best.summary().name(), start, best.summary().endOffset(), best.lastEpoch(), 0, -1);
+        TierPointer best = null;
+        // Of a rewrite and the uploads that it was to replace, one is being deleted from its start on.
+        for (var index : lastUploads()) {
+            long end = index.summary().endOffset();
+            if (end >= old.endOffset() && end > old.startOffset()) {
+                long start = Math.max(old.startOffset(), index.logStartOffset());
+                var found = existingOf(old.next(index.summary().name(), start, end, index.lastEpoch(), 0, -1));
+                best = best == null || found.startOffset() <= best.startOffset() ? found : best;
+            }
         }
-        // The lost metadata may have had a higher log start, below which the uploads are deleted.
+        return best != null ? best : existingOf(old);
+    }
+
+    /** The lost metadata may have had a higher log start, below which the uploads are deleted. */
+    private TierPointer existingOf(TierPointer found) throws IOException {
+        var old = outdated.pointer();
         long start = outdated.at(found).firstExistingOffset();
         return start >= found.endOffset()
                 ? old.startingAt(found.endOffset())
@@ -59,18 +69,35 @@ final class PointerSearch {
         }
     }
 
-    /** Of those that end equally far, the youngest. Null if the folder has none. */
-    private UploadIndex furthest() throws IOException {
+    /** The uploads that reach furthest, and that no later leader has bypassed; oldest first. They end equally far. */
+    private List<UploadIndex> lastUploads() throws IOException {
         if (highest != null) {
             youngest.add(highest);
         }
-        UploadIndex best = null;
+        var last = new ArrayList<UploadIndex>();
         for (var name : youngest) {
             var index = outdated.index(name.toString());
-            if (best == null || index.summary().endOffset() >= best.summary().endOffset()) {
-                best = index;
+            long end = index.summary().endOffset();
+            last.removeIf(older -> older.summary().endOffset() < end || bypasses(index, older));
+            if (last.isEmpty() || last.get(0).summary().endOffset() == end) {
+                last.add(index);
             }
         }
-        return best;
+        return last;
+    }
+
+    /**
+     * Whether an upload continues one that is older than another, and so is no rewrite. If the other one reaches as far,
+     * it was never committed, and an unclean election may have replaced its records.
+     */
+    private static boolean bypasses(UploadIndex younger, UploadIndex other) {
+        var first = younger.groups().isEmpty()
+                ? younger.uploads().get(0)
+                : younger.groups().get(0);
+        return UploadName.BY_AGE.compare(nameOf(first), nameOf(other.summary())) < 0;
+    }
+
+    private static UploadName nameOf(UploadSummary upload) {
+        return UploadName.parse(upload.name()).orElseThrow();
     }
 }
