@@ -9,12 +9,16 @@ import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
+import io.barnabas.storage.log.TieredStart;
 import io.barnabas.storage.producer.ActiveProducer;
 
 /** Compares a local log with the uploads that a pointer names, without asking the store. For the log's worker. */
 public record StoreAgreement(PartitionLog log, TierPointer pointer) {
-    boolean mayLead(WriteMode mode) {
-        return !pointer.outdated() && !needsRestart() && lostMarkers(mode).isEmpty();
+    /** @param hasAllMarkers whether the store has been asked about the {@link #lostMarkers} */
+    boolean mayLead(WriteMode mode, boolean hasAllMarkers) {
+        return !pointer.outdated()
+                && !needsRestart()
+                && (hasAllMarkers || lostMarkers(mode).isEmpty());
     }
 
     /** Whether the log does not continue the uploaded records. That follows an unclean election, or a power loss. */
@@ -28,6 +32,12 @@ public record StoreAgreement(PartitionLog log, TierPointer pointer) {
     /** Whether the log was emptied at an offset that it has not got from the store, or a restart there was cut short. */
     public boolean lacksUploadedState() {
         var view = log.view();
+        if (log.config().compact()
+                && view.logEndOffset() <= pointer.endOffset()
+                && new TieredStart(log).isDownloading()) {
+            // A leader may have removed the tombstones of the values that this log has so far.
+            return true;
+        }
         return pointer.lastEpoch() >= 0
                 && log.latestEpoch().isEmpty()
                 && view.localStartOffset() > pointer.startOffset()
@@ -48,7 +58,8 @@ public record StoreAgreement(PartitionLog log, TierPointer pointer) {
             read.copyTo(bytes);
             var batches = new RecordBatches(bytes.flip()).iterator();
             if (!batches.hasNext()) {
-                return false;
+                // Otherwise local retention has deleted records that an unclean election had replaced.
+                return !log.config().compact();
             }
             var next = batches.next();
             return next.baseOffset() <= last || next.partitionLeaderEpoch() < pointer.lastEpoch();
@@ -60,7 +71,8 @@ public record StoreAgreement(PartitionLog log, TierPointer pointer) {
 
     /**
      * The producers whose transactions have uploaded records, and no marker here. Records are uploaded only after their
-     * marker is committed, so that is lost. A copy of another cluster gets its markers from there again.
+     * marker is committed, so that is lost. If a transaction began below the log start, only the store can tell
+     * whether it has uploaded records. A copy of another cluster gets its markers from there again.
      */
     public List<ActiveProducer> lostMarkers(WriteMode mode) {
         if (mode == WriteMode.MIRRORED || !pointer.hasRecords()) {

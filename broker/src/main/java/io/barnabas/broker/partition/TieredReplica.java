@@ -28,6 +28,9 @@ public final class TieredReplica {
     /** The last download whose end wakes the fetches. */
     private volatile CompletionStage<Void> awaited;
 
+    /** The worker's: the leader epoch for which the log has got all markers that it had lost. */
+    private int markersEpoch = -1;
+
     TieredReplica(Partition partition, TierState state) {
         this.partition = partition;
         this.state = state;
@@ -105,7 +108,8 @@ public final class TieredReplica {
     Leadership admit(Leadership next) {
         var now = partition.leadership();
         boolean isElected = next.local() && !(now.local() && now.epoch() == next.epoch());
-        boolean waits = isElected && !new StoreAgreement(log(), pointer()).mayLead(next.mode());
+        boolean waits =
+                isElected && !new StoreAgreement(log(), pointer()).mayLead(next.mode(), markersEpoch == next.epoch());
         if (isElected && !waits) {
             // All uploaded records were committed, also if this replica has not heard of that.
             log().advanceHighWatermark(pointer().endOffset());
@@ -113,6 +117,11 @@ public final class TieredReplica {
         }
         ordered = next;
         return waits ? next.withoutLeader() : next;
+    }
+
+    /** Worker only. The transactions that are still open have no uploaded records, so they do not delay this epoch. */
+    public void hasAllMarkers(int leaderEpoch) {
+        markersEpoch = leaderEpoch;
     }
 
     /** Whether a follower should start at the tiered end, although its leader would send it the next records. */

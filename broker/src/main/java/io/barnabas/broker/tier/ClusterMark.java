@@ -38,6 +38,8 @@ public final class ClusterMark {
     private boolean isProbed;
     /** A mark of this broker that the controller may not have yet; else null. */
     private AlterTierRequest proposal;
+    /** Whether the store has confirmed it. A put that fails may have its effect, so the next try keeps the name. */
+    private boolean isWritten;
 
     ClusterMark(TierContext context, StoreThreads threads) {
         this.context = context;
@@ -80,7 +82,7 @@ public final class ClusterMark {
     private Optional<AlterTierRequest> check() throws IOException {
         var tiers = context.image().get().tiers();
         if (proposal != null && proposal.replacedStoreName().equals(tiers.storeName())) {
-            return Optional.of(proposal);
+            return Optional.of(written());
         }
         if (proposal != null && !proposal.storeName().equals(tiers.storeName())) {
             context.store().delete(List.of(new StoreLayout(proposal.storeName()).mark()));
@@ -97,13 +99,21 @@ public final class ClusterMark {
             }
         }
         var layout = StoreLayout.random(context.clusterId(), context.ids().get());
-        var text = "The brokers of Barnabas know their store by this object. Without it, they upload nothing.\n";
-        context.store().put(layout.mark(), text.getBytes(StandardCharsets.UTF_8));
+        isWritten = false;
         proposal = new AlterTierRequest()
                 .storeName(layout.name())
                 .replacedStoreName(tiers.storeName())
                 .storeUrl(context.config().get().url());
-        return Optional.of(proposal);
+        return Optional.of(written());
+    }
+
+    private AlterTierRequest written() throws IOException {
+        if (!isWritten) {
+            var text = "The brokers of Barnabas know their store by this object. Without it, they upload nothing.\n";
+            context.store().put(new StoreLayout(proposal.storeName()).mark(), text.getBytes(StandardCharsets.UTF_8));
+            isWritten = true;
+        }
+        return proposal;
     }
 
     private void confirm(StoreLayout layout) throws IOException {

@@ -2,7 +2,9 @@ package io.barnabas.broker.tier;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -17,6 +19,7 @@ import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.TieredStart;
+import io.barnabas.storage.producer.UploadedProducers;
 import io.barnabas.storage.remote.LogChangedException;
 import io.barnabas.storage.remote.UploadedLog;
 import org.slf4j.Logger;
@@ -130,7 +133,7 @@ final class LogRestart {
                         .thenCompose(batches -> run(() -> {
                             if (isFirst) {
                                 long start = Math.min(offset, batches.getLong(0));
-                                empty(() -> replica.log().truncateFullyAndStartAt(start, nowMs()));
+                                empty(() -> new TieredStart(replica.log()).beginDownload(start, nowMs()));
                             }
                             boolean isCopy = replica.ordered().mode() == WriteMode.MIRRORED;
                             append(batches, Integer.MAX_VALUE, isCopy ? AppendOrigin.MIRROR : AppendOrigin.REPLICATION);
@@ -143,8 +146,7 @@ final class LogRestart {
         if (log.view().logEndOffset() < pointer.endOffset()) {
             log.skipTo(pointer.endOffset(), nowMs());
         }
-        // After a power loss, a gap in a compacted log would not show that records are missing.
-        log.flush(nowMs());
+        new TieredStart(log).endDownload(nowMs());
         log.advanceHighWatermark(pointer.endOffset());
         log.advanceLogStart(pointer.startOffset());
     }
@@ -161,18 +163,31 @@ final class LogRestart {
         return change(() -> agreement().lostMarkers(leadership.mode()))
                 .thenCompose(open -> open.isEmpty()
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : threads.call(uploaded::newest)
-                                .thenCompose(index -> run(() -> {
-                                    replica.log().startEpoch(leadership.epoch());
-                                    for (var producer : agreement().lostMarkers(leadership.mode())) {
-                                        var marker = new EndTransactionMarker(
-                                                !index.abortsOpenTransaction(producer.producerId()),
-                                                Math.max(0, producer.coordinatorEpoch()));
-                                        var batch = marker.toBatch(
-                                                producer.producerId(), producer.producerEpoch(), nowMs());
-                                        append(batch, leadership.epoch(), AppendOrigin.COORDINATOR);
-                                    }
-                                })));
+                        : threads.call(this::outcomes).thenCompose(aborted -> run(() -> appendMarkers(aborted))));
+    }
+
+    /** For each producer whose transaction is open at the tiered end, whether that was aborted later. */
+    private Map<Long, Boolean> outcomes() throws IOException {
+        var outcomes = new HashMap<Long, Boolean>();
+        for (long producerId : UploadedProducers.inTransaction(uploaded.producers())) {
+            outcomes.put(producerId, uploaded.newest().abortsOpenTransaction(producerId));
+        }
+        return outcomes;
+    }
+
+    private void appendMarkers(Map<Long, Boolean> aborted) throws IOException {
+        var leadership = replica.ordered();
+        replica.log().startEpoch(leadership.epoch());
+        for (var producer : agreement().lostMarkers(leadership.mode())) {
+            // The others have only deleted records below the tiered end. They may still run, unknown to the uploader.
+            if (aborted.containsKey(producer.producerId())) {
+                var marker = new EndTransactionMarker(
+                        !aborted.get(producer.producerId()), Math.max(0, producer.coordinatorEpoch()));
+                var batch = marker.toBatch(producer.producerId(), producer.producerEpoch(), nowMs());
+                append(batch, leadership.epoch(), AppendOrigin.COORDINATOR);
+            }
+        }
+        replica.hasAllMarkers(leadership.epoch());
     }
 
     private long nowMs() {

@@ -2,11 +2,14 @@ package io.barnabas.broker.tier;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.protocol.message.AlterTierRequest;
@@ -63,13 +66,21 @@ final class RetiredFolders {
     /** If the controller does not learn of it, the folders are noted twice, which does no harm. */
     private CompletableFuture<?> note(StoreLayout layout, List<String> folders) {
         return threads.call(() -> {
+                    var note = String.join("\n", folders).getBytes(StandardCharsets.UTF_8);
                     var key = timeKey(layout, context.clock().nowMs()) + "-"
                             + StoreLayout.suffix(context.ids().get());
-                    context.store().put(key, String.join("\n", folders).getBytes(StandardCharsets.UTF_8));
+                    context.store().put(key + checksum(note), note);
                     return mark.verify();
                 })
                 .thenCompose(stored -> context.ask(new AlterTierRequest().notedFolders(folders))
                         .exceptionally(failure -> null));
+    }
+
+    /** The end of a note's key. After a garbled download, the note would go and its folders would stay for ever. */
+    private static String checksum(byte[] note) {
+        var crc = new CRC32C();
+        crc.update(note);
+        return "-" + HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
     private static String timeKey(StoreLayout layout, long timeMs) {
@@ -80,27 +91,37 @@ final class RetiredFolders {
         var layout = mark.verify();
         var dueKey =
                 timeKey(layout, context.clock().nowMs() - context.config().get().deleteDelayMs());
+        var damaged = new ArrayList<String>();
         context.store().list(layout.retired(), page -> {
             for (var note : page) {
                 if (note.key().compareTo(dueKey) >= 0) {
                     return false;
                 }
-                empty(layout, note.key());
+                if (!empty(layout, note.key())) {
+                    damaged.add(note.key());
+                }
             }
             return true;
         });
+        if (!damaged.isEmpty()) {
+            throw new IOException(
+                    "The object " + damaged.get(0) + " is damaged: its content does not match its checksum");
+        }
         return null;
     }
 
-    private void empty(StoreLayout layout, String noteKey) throws IOException {
-        List<String> folders;
+    /** Returns false if the note is damaged, which must not hold up the later ones. */
+    private boolean empty(StoreLayout layout, String noteKey) throws IOException {
+        byte[] note;
         try {
-            folders = new String(context.store().get(noteKey, MAX_NOTE_BYTES), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
+            note = context.store().get(noteKey, MAX_NOTE_BYTES);
         } catch (NoSuchObjectException e) {
-            return;
+            return true;
         }
+        if (!noteKey.endsWith(checksum(note))) {
+            return false;
+        }
+        var folders = new String(note, StandardCharsets.UTF_8).lines().toList();
         var pointers =
                 context.image().get().tiers().all().map(Map.Entry::getValue).toList();
         // Metadata from a backup may have the topic again.
@@ -117,5 +138,6 @@ final class RetiredFolders {
         if (folders.stream().noneMatch(sources::contains)) {
             context.store().delete(List.of(noteKey));
         }
+        return true;
     }
 }

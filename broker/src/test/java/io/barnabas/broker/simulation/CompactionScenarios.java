@@ -13,16 +13,7 @@ final class CompactionScenarios {
      * becomes the leader. No deleted key may be back.
      */
     static boolean rebuiltFromTheStore(TieringRun run) {
-        run.createTopics(
-                2,
-                Map.of(
-                        "cleanup.policy", "compact",
-                        "internal.segment.bytes", run.number(200, 500),
-                        "min.cleanable.dirty.ratio", "0.01",
-                        "delete.retention.ms", Long.toString(DELETE_RETENTION_MS),
-                        "max.compaction.lag.ms", run.number(500, 2_000),
-                        "min.insync.replicas", "1",
-                        "unclean.leader.election.enable", "true"));
+        createTopics(run, run.events.between(300, 1_500));
         var writes = new KeyedWrites(run);
         run.disturbStore();
         run.plan(1, () -> {
@@ -33,6 +24,7 @@ final class CompactionScenarios {
         writes.write((int) run.events.between(10, 25));
         run.store.faults().outage(StoreFaults.ALL_NODES, 6 * DELETE_RETENTION_MS);
         writes.write((int) run.events.between(25, 40));
+        run.cluster.compact();
         run.time.pass(TieringRun.BUSY_MS);
         run.calm();
         run.awaitUploads();
@@ -52,12 +44,64 @@ final class CompactionScenarios {
             run.cluster.crash(
                     run.cluster.machine(topic.leader()), run.events.chance(0.5) ? Crash.KILL : Crash.POWER_LOSS, true);
         }
-        run.await(
-                "the replicas have all records again",
-                () -> run.areAllServing() && topic.allHave(view -> view.highWatermark() == writes.count()));
+        awaitRecords(run, writes);
         run.store.faults().end();
         writes.check(topic);
         run.checkStore();
         return wasUploadedAnew;
+    }
+
+    /**
+     * A replica with a new disk is elected, and dies during its download. The other one returns, and has removed the
+     * tombstones of the values that were downloaded.
+     */
+    static boolean downloadIsCutShort(TieringRun run) {
+        createTopics(run, Long.MAX_VALUE);
+        var writes = new KeyedWrites(run);
+        for (int round = 0; round < 4; round++) {
+            writes.write(8);
+            run.awaitUploads();
+            run.cluster.compact();
+            // The replicas agree that often on what they may remove.
+            run.time.pass(3_000);
+        }
+        var topic = run.tiered();
+        var whole = run.cluster.machine(topic.image().replicas().get(0));
+        var empty = run.cluster.machine(topic.image().replicas().get(1));
+        run.beginLoss();
+        whole.crash(Crash.KILL);
+        empty.crash(Crash.NEW_DISK);
+        empty.start();
+        long cutOffset = run.events.between(1, writes.count() / 2);
+        run.time.await(
+                "the download has begun", () -> topic.hasLog(empty.nodeId(), view -> view.logEndOffset() >= cutOffset));
+        boolean isCutShort = topic.hasLog(empty.nodeId(), view -> view.logEndOffset() < writes.count());
+        empty.crash(Crash.KILL);
+        whole.start();
+        run.await("the other replica leads", () -> topic.leader() == whole.nodeId() && topic.leadsWith(view -> true));
+        empty.start();
+        awaitRecords(run, writes);
+        writes.check(topic);
+        run.checkStore();
+        return isCutShort;
+    }
+
+    private static void createTopics(TieringRun run, long maxCompactionLagMs) {
+        run.createTopics(
+                2,
+                Map.of(
+                        "cleanup.policy", "compact",
+                        "internal.segment.bytes", run.number(200, 500),
+                        "min.cleanable.dirty.ratio", "0.01",
+                        "delete.retention.ms", Long.toString(DELETE_RETENTION_MS),
+                        "max.compaction.lag.ms", Long.toString(maxCompactionLagMs),
+                        "min.insync.replicas", "1",
+                        "unclean.leader.election.enable", "true"));
+    }
+
+    private static void awaitRecords(TieringRun run, KeyedWrites writes) {
+        run.await(
+                "the replicas have all records again",
+                () -> run.areAllServing() && run.tiered().allHave(view -> view.highWatermark() == writes.count()));
     }
 }

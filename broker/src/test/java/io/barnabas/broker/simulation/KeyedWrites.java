@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /** Writes and deletes a few keys in compacted topics, and knows which values they have at each offset. */
 final class KeyedWrites {
     private static final long PRODUCER = 4_711L << 20;
-    private static final int KEYS = 8;
+    private static final int KEYS = 3;
 
     /** @param value null for a tombstone */
     private record Write(String key, String value) {}
@@ -35,8 +35,9 @@ final class KeyedWrites {
     void write(int count) {
         for (int i = 0; i < count; i++) {
             int sequence = writes.size();
-            var write = new Write(
-                    "key" + run.events.random().nextInt(KEYS), run.events.chance(0.3) ? null : "value" + sequence);
+            // Old keys are left alone, so that a value that is back is not replaced later.
+            var key = "key" + (sequence / 4 + run.events.random().nextInt(KEYS));
+            var write = new Write(key, run.events.chance(0.4) ? null : "value" + sequence);
             writes.add(write);
             for (var topic : run.topics()) {
                 long offset = run.admin.write(topic, PRODUCER, sequence, write.key, write.value);

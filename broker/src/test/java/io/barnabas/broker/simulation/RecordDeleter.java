@@ -1,14 +1,12 @@
 package io.barnabas.broker.simulation;
 
-import java.util.List;
-
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DeleteRecordsRequest;
 import io.barnabas.protocol.message.DeleteRecordsResponse;
 
 /** Deletes the first records of a partition from time to time. */
 final class RecordDeleter extends PartitionClient {
-    private static final int VERSION = 2;
+    static final int VERSION = 2;
+
     private static final long MAX_PAUSE_MS = 5_000;
 
     private int left;
@@ -47,14 +45,7 @@ final class RecordDeleter extends PartitionClient {
     }
 
     private void delete(long offset) {
-        var request = new DeleteRecordsRequest().timeoutMs(10_000);
-        request.topics()
-                .add(new DeleteRecordsRequest.DeleteRecordsTopic()
-                        .name(target.topic())
-                        .partitions(List.of(new DeleteRecordsRequest.DeleteRecordsPartition()
-                                .partitionIndex(target.partition())
-                                .offset(offset))));
-        this.<DeleteRecordsResponse>call(request, VERSION, response -> {
+        this.<DeleteRecordsResponse>call(target.deleteRecords(offset), VERSION, response -> {
             asked = false;
             var partition = response.topics().get(0).partitions().get(0);
             var error = ErrorCode.of(partition.errorCode());

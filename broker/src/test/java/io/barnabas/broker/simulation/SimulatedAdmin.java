@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
+import io.barnabas.protocol.message.DeleteRecordsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
 import io.barnabas.protocol.message.ProduceResponse;
@@ -91,6 +92,15 @@ final class SimulatedAdmin {
                 response -> response.errorCode() == ErrorCode.NONE.code()
                         && response.responses().get(0).partitions().get(0).errorCode() == ErrorCode.NONE.code());
         time.poll("the reassignment ends", () -> topic.image().replicas().equals(wanted));
+    }
+
+    void deleteRecords(WatchedTopic topic, long offset) {
+        topic.history().allowDeletion(offset);
+        this.<DeleteRecordsResponse>ask(
+                topic::leader,
+                () -> topic.target().deleteRecords(offset),
+                RecordDeleter.VERSION,
+                response -> response.topics().get(0).partitions().get(0).errorCode() == ErrorCode.NONE.code());
     }
 
     /** Writes one record of an idempotent producer to all in-sync replicas, and returns its offset. */

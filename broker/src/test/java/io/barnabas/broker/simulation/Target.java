@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.DeleteRecordsRequest;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ProduceRequest;
@@ -41,6 +42,17 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
                         .fetchOffset(offset)
                         .partitionMaxBytes(maxBytes));
         request.topics().add(fetched);
+        return request;
+    }
+
+    DeleteRecordsRequest deleteRecords(long offset) {
+        var request = new DeleteRecordsRequest().timeoutMs(10_000);
+        request.topics()
+                .add(new DeleteRecordsRequest.DeleteRecordsTopic()
+                        .name(topic)
+                        .partitions(List.of(new DeleteRecordsRequest.DeleteRecordsPartition()
+                                .partitionIndex(partition)
+                                .offset(offset))));
         return request;
     }
 

@@ -44,7 +44,8 @@ class TieringSimulation {
         RETENTION_BY_SIZE(ANY, DeletionScenarios::retentionBySize),
         OFF_AND_ON(ANY, DeletionScenarios::offAndOn),
         TOPIC_DELETION(ANY, DeletionScenarios::topicDeletion),
-        COMPACTED_AND_REBUILT(3, CompactionScenarios::rebuiltFromTheStore);
+        COMPACTED_AND_REBUILT(3, CompactionScenarios::rebuiltFromTheStore),
+        DOWNLOAD_IS_CUT_SHORT(3, CompactionScenarios::downloadIsCutShort);
 
         private final int size;
         private final Predicate<TieringRun> script;

@@ -26,11 +26,36 @@ public final class TieredStart {
         log.epochs.truncateFromStart(log.logStartOffset());
         log.publish();
         if (forgetsStore) {
-            try {
-                log.producers.forgetStore();
-            } catch (IOException e) {
-                throw log.failed("end the tiering of", e);
-            }
+            forgetStore("end the tiering of");
+        }
+    }
+
+    /** Removes all records of a compacted log, which then {@link #isDownloading} them from the store. */
+    public void beginDownload(long offset, long nowMs) throws StorageException {
+        owner.truncateFullyAndStartAt(offset, nowMs);
+        try {
+            log.producers.leaveToStore(offset);
+        } catch (IOException e) {
+            throw log.context.directory().failUnlessFull("Cannot begin the download of " + log.partition(), e);
+        }
+    }
+
+    /** For a compacted log: whether a download has begun and not ended, also before a restart. */
+    public boolean isDownloading() {
+        return log.producers.continuesStore();
+    }
+
+    public void endDownload(long nowMs) throws StorageException {
+        // After a power loss, a gap in a compacted log would not show that records are missing.
+        owner.flush(nowMs);
+        forgetStore("end the download of");
+    }
+
+    private void forgetStore(String change) throws StorageException {
+        try {
+            log.producers.forgetStore();
+        } catch (IOException e) {
+            throw log.failed(change, e);
         }
     }
 

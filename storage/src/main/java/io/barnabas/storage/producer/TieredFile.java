@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code barnabas-tiered} of a log whose earlier records are in the object store. If it exists, recovery keeps
  * the leader epochs before the local start, and the producer snapshot at it. It has the batches from before the local
- * start that producers may repeat.
+ * start that producers may repeat. A compacted log has this file only while it is being downloaded.
  */
 public record TieredFile(Disk disk, Path directory) {
     public static final String NAME = "barnabas-tiered";

@@ -1,6 +1,7 @@
 package io.barnabas.storage.producer;
 
 import java.io.IOException;
+import java.util.List;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
@@ -15,6 +16,14 @@ public final class UploadedProducers {
         // Without a pool, because the log's own ledger counts the same producers.
         ledger = new ProducerLedger(null, null, partition, new ProducerSettings(idExpirationMs, false));
         ledger.restore(atStart, nowMs);
+    }
+
+    /** The ids of the producers whose transactions are open in what {@link #encode} has returned. */
+    public static List<Long> inTransaction(byte[] encoded) throws IOException {
+        return ProducersCodec.states(encoded).stream()
+                .filter(ProducerState::inTransaction)
+                .map(ProducerState::producerId)
+                .toList();
     }
 
     public void add(RecordBatch batch) {
