@@ -123,6 +123,16 @@ class StoreHealthIT {
     }
 
     @Test
+    void theNewestBackupHasATimeAndAnAge() throws Exception {
+        long beganMs = System.currentTimeMillis();
+        startWithUploads("remote.backup.interval.ms", "100");
+
+        Wait.until(() -> describe().backupAgeMs().isPresent());
+        double ms = 1_000 * metric("barnabas_tier_backup_timestamp_seconds");
+        assertTrue(ms >= beganMs && ms <= System.currentTimeMillis(), () -> ms + " is not after " + beganMs);
+    }
+
+    @Test
     void beansHaveKafkasNames() throws Exception {
         var beans = ManagementFactory.getPlatformMBeanServer();
         startWithUploads();
