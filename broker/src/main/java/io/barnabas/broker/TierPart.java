@@ -105,7 +105,7 @@ final class TierPart implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         if (manager != null) {
             manager.close();
         }

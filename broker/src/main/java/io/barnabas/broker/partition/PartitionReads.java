@@ -76,7 +76,7 @@ public final class PartitionReads {
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** @param timeoutMs for the object store; 0 for the configured time */
+    /** The timeout is that for the object store; 0 stands for the configured one. */
     public static CompletionStage<TimestampOffset> offsetForTimestamp(
             Partition partition, long timestampMs, long timeoutMs) throws StorageException {
         // In this order, because the local start may move: the store then has what the local search has missed.

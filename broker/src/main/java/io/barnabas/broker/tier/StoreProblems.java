@@ -46,7 +46,7 @@ public final class StoreProblems {
         }
     }
 
-    /** @param subject a partition, or the store */
+    /** One failure. Its subject is a partition, or the store. */
     public record StoreProblem(StoreWork work, String subject, String reason, long lastSeenMs) {
         public String sentence() {
             return work.failure + " " + subject + ": " + reason;

@@ -77,8 +77,12 @@ public final class StoreThreads implements Executor, AutoCloseable {
 
     /** Returns when the running tasks have ended. */
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         stop();
-        pool.close();
+        try {
+            pool.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -35,7 +35,7 @@ public final class TierLeader {
     private final AtomicLong wantedStart = new AtomicLong();
     private volatile long nextRetentionMs = Long.MIN_VALUE;
     private volatile long restoredOffset;
-    private volatile long restoredBytes;
+    private final AtomicLong restoredBytes = new AtomicLong();
 
     TierLeader(TierContext context, LeaderServices services, TieredReplica replica) {
         this.context = context;
@@ -60,7 +60,7 @@ public final class TierLeader {
 
     /** While the pointer {@link TierPointer#isRestoring}: how many bytes this leader knows to be in its own folder. */
     public long restoredBytes() {
-        return restoredBytes;
+        return restoredBytes.get();
     }
 
     /**
@@ -254,7 +254,7 @@ public final class TierLeader {
                     }
                     uploaded.copyFromSource(next.get().name());
                     restoredOffset = next.get().endOffset();
-                    restoredBytes += next.get().sizeBytes();
+                    restoredBytes.addAndGet(next.get().sizeBytes());
                     return false;
                 })
                 .thenCompose(isComplete -> isComplete

@@ -42,7 +42,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
     private final ConcurrentMap<TopicPartition, TierLeader> leaders = new ConcurrentHashMap<>();
     private long tickMs = FIRST_TICK_MS;
 
-    /** @param backedUpIndex the index of the metadata up to which no backup needs older pointers */
+    /** Creates no threads yet. {@link LeaderServices} explains {@code backedUpIndex}. */
     public TierManager(
             TierContext context, Threads threads, List<LogDirectory> directories, LongSupplier backedUpIndex) {
         this.context = context;
@@ -200,7 +200,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
 
     /** An upload that is under way is given up. The next leader repeats it. */
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         allThreads.forEach(StoreThreads::stop);
         leaders.values().forEach(TierLeader::close);
         context.store().close();

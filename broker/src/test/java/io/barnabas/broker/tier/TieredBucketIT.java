@@ -133,7 +133,9 @@ class TieredBucketIT {
             consumer.seek(CURRENT, 0);
             double beforeMs = medianDeliveryMs(producer, consumer);
 
-            bucket.gate = task -> ended.thenRun(task);
+            bucket.gate = task -> {
+                var unused = ended.thenRun(task);
+            };
             consumer.assign(List.of(CURRENT, OLD));
             consumer.seek(OLD, 0);
             double duringMs = medianDeliveryMs(producer, consumer);

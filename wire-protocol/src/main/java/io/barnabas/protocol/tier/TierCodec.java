@@ -29,6 +29,8 @@ public final class TierCodec {
     }
 
     /**
+     * Reads what {@link #encode} has written.
+     *
      * @param name what the bytes are, for the message of a failure
      * @throws IOException if they are damaged, or have a newer format
      */
