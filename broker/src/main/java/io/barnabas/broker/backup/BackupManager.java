@@ -57,10 +57,6 @@ public final class BackupManager implements AutoCloseable {
     /** A backup that is under way is given up. The controller ends its hold when this broker leaves. */
     @Override
     public void close() {
-        try {
-            context.threads().close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        context.threads().close();
     }
 }
