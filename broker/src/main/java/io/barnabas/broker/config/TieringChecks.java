@@ -42,6 +42,9 @@ public final class TieringChecks {
         } else if (wasTiered && !isCompacted(broker, before)) {
             // A compacted log must be whole on the disks, and this one may have records that are only in the store.
             throw new ConfigException(NOT_COMPACTED);
+        } else if (isOn("remote.log.copy.disable", broker, proposed)) {
+            throw new ConfigException("A tiered topic is compacted only as far as it is uploaded, so a compacted one"
+                    + " cannot have remote.log.copy.disable=true. Turn its tiering off instead.");
         }
     }
 

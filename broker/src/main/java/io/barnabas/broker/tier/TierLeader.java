@@ -5,18 +5,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.tier.TierPointer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the leader of a tiered partition does during one leader epoch. {@link #tick} begins each job that is due. The jobs
  * run side by side, so that one that waits for the store delays no other. Thread-safe.
  */
 public final class TierLeader {
+    private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
+
     private final TierContext context;
     private final LeaderServices services;
     private final TieredReplica replica;
@@ -34,6 +39,9 @@ public final class TierLeader {
 
     private final AtomicLong wantedStart = new AtomicLong();
     private volatile long nextRetentionMs = Long.MIN_VALUE;
+    /** Only the ticker uses it. */
+    private boolean hasWarned;
+
     private volatile long restoredOffset;
     private final AtomicLong restoredBytes = new AtomicLong();
 
@@ -112,7 +120,8 @@ public final class TierLeader {
             begin();
         } else if (!now.outdated()) {
             takeover.idle();
-            commitStart(now);
+            commitStart();
+            warnIfUncompactable();
             upload();
             expire();
             if (now.isRestoring()) {
@@ -159,15 +168,42 @@ public final class TierLeader {
                 () -> {});
     }
 
-    private void commitStart(TierPointer now) {
+    private void commitStart() {
+        // Before the pointer, because local retention may pass the end of an older one.
         long localStart = replica.log().view().localStartOffset();
-        // This replica deleted records by the rules for a topic without tiering, before it knew the pointer.
-        long start = Math.max(wantedStart.get(), localStart > now.endOffset() ? localStart : 0);
-        if (start > now.startOffset()) {
-            starts.begin(
-                    () -> pointer.change(latest ->
-                            start > latest.startOffset() && !latest.outdated() ? latest.startingAt(start) : null),
-                    this::soon);
+        long wanted = wantedStart.get();
+        UnaryOperator<TierPointer> change = latest -> withStart(latest, wanted, localStart);
+        var now = pointer.get();
+        if (change.apply(now) != null && starts.mayBegin()) {
+            if (localStart > Math.max(wanted, now.endOffset()) && now.hasRecords()) {
+                LOG.warn(
+                        "The log of {} begins at offset {}, after the uploaded records, which end at {}. So they were"
+                                + " deleted or have expired, and are given up",
+                        replica.partition(),
+                        localStart,
+                        now.endOffset());
+            }
+            starts.begin(() -> pointer.change(change), this::soon);
+        }
+    }
+
+    /** Returns null if the log start stays. */
+    private static TierPointer withStart(TierPointer now, long wantedStart, long localStart) {
+        // A gap follows if this replica has deleted records by the rules without tiering, before it knew the pointer.
+        long start = Math.max(wantedStart, localStart > now.endOffset() ? localStart : 0);
+        return start > now.startOffset() && !now.outdated() ? now.startingAt(start) : null;
+    }
+
+    /** The broker's default can make a topic compacted although some of its records are only in the store. */
+    private void warnIfUncompactable() {
+        var view = replica.log().view();
+        if (!hasWarned && replica.log().config().compact() && view.logStartOffset() < view.localStartOffset()) {
+            hasWarned = true;
+            LOG.warn(
+                    "{} is not compacted, because its records below offset {} are only in the object store, where no"
+                            + " tombstone would reach them. Set cleanup.policy=delete for the topic, or delete these records",
+                    replica.partition(),
+                    view.localStartOffset());
         }
     }
 

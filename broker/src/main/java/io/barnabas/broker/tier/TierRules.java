@@ -3,11 +3,14 @@ package io.barnabas.broker.tier;
 import io.barnabas.broker.partition.TierSettings;
 import io.barnabas.storage.remote.UploadSummary;
 import io.barnabas.storage.remote.UploadWriter;
+import io.barnabas.storage.remote.UploadedPart;
 
 /** Decides what to upload and what to give up, without I/O. */
 final class TierRules {
     /** A smaller compacted log is not worth the requests of a new upload. */
     private static final long MIN_REWRITTEN_BYTES = 1 << 20;
+
+    private static final long SHORT_OF_SPACE_MS = 1_000;
 
     private TierRules() {}
 
@@ -19,7 +22,8 @@ final class TierRules {
      * @param bytesAfterSegment the size of the later segments
      * @param stableBytes the size of the records below the last stable offset
      * @param waitedMs since the first of them was seen
-     * @param isUrgent whether local retention or a full disk waits for their upload
+     * @param isExpired whether local retention waits for their upload
+     * @param isShortOfSpace whether a full disk does
      * @param isAwaited whether a backup does
      */
     record PendingRecords(
@@ -28,14 +32,18 @@ final class TierRules {
             long bytesAfterSegment,
             long stableBytes,
             long waitedMs,
-            boolean isUrgent,
+            boolean isExpired,
+            boolean isShortOfSpace,
             boolean isAwaited) {}
 
     static boolean isUploadDue(TierSettings settings, PendingRecords pending, long uploadIntervalMs) {
         if (settings.copyDisabled()) {
             return false;
         }
-        if (pending.isUrgent) {
+        // Not at once, or each record that arrives would be an upload of its own.
+        boolean freesSpace = pending.isShortOfSpace
+                && (pending.stableBytes >= UploadedPart.MAX_BYTES || pending.waitedMs >= SHORT_OF_SPACE_MS);
+        if (pending.isExpired || freesSpace) {
             return true;
         }
         if (hasCopyLag(settings)) {

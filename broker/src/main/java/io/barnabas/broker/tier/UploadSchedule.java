@@ -90,7 +90,8 @@ final class UploadSchedule {
                 view.bytesFrom(segmentEnd),
                 view.bytesFrom(from) - view.bytesFrom(stable),
                 nowMs - waitingSinceMs,
-                replica.isShortOfSpace() || (from < retentionOffset && Math.min(segmentEnd, retentionOffset) <= stable),
+                from < retentionOffset && Math.min(segmentEnd, retentionOffset) <= stable,
+                replica.isShortOfSpace(),
                 cuts.stream().anyMatch(cut -> cut.offset <= stable));
         return TierRules.isUploadDue(
                         replica.settings(), pending, context.config().get().uploadIntervalMs())

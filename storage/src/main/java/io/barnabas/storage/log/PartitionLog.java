@@ -443,7 +443,10 @@ public final class PartitionLog {
 
     /** Compaction must leave the records from this offset on, or the object store could miss a tombstone. Thread-safe. */
     public long compactableEnd() {
-        return state.compactionPaused ? 0 : state.tiered.endOffset();
+        var view = state.view;
+        // Values that are only in the store would outlive their tombstones.
+        boolean isWhole = view.logStartOffset() == view.localStartOffset();
+        return state.compactionPaused || !isWhole ? 0 : state.tiered.endOffset();
     }
 
     /** Records that a leader epoch of this broker begins at the log end. */

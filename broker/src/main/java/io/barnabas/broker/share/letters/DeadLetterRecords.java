@@ -3,6 +3,7 @@ package io.barnabas.broker.share.letters;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
@@ -64,8 +65,15 @@ final class DeadLetterRecords {
      *
      * @param maxBytes the topic's limit for a batch
      * @param originals finds the record whose key and value are copied; returns null if there is none
+     * @param isAwaited whether that record must be downloaded first. The batch then ends before it, and is null if
+     *     that leaves it empty
      */
-    Batch pack(long fromOffset, int maxBytes, long nowMs, LongFunction<RecordCursor> originals) {
+    Batch pack(
+            long fromOffset,
+            int maxBytes,
+            long nowMs,
+            LongFunction<RecordCursor> originals,
+            BooleanSupplier isAwaited) {
         var builder = new RecordBatchBuilder();
         long emptyBytes = RecordBatch.HEADER_SIZE_BYTES;
         long sizeBytes = emptyBytes;
@@ -74,6 +82,9 @@ final class DeadLetterRecords {
             for (long offset = Math.max(next, range.firstOffset()); offset <= range.lastOffset(); offset++) {
                 var headers = headers(range, offset);
                 var original = originals.apply(offset);
+                if (isAwaited.getAsBoolean()) {
+                    return builder.count() > 0 ? finish(builder, next) : null;
+                }
                 var key = original == null ? null : original.key();
                 var value = original == null ? null : original.value();
                 if (emptyBytes + bytes(key, value, headers) > maxBytes) {

@@ -171,8 +171,12 @@ public final class LetterWriter implements DeadLetters {
             DeadLetterRecords.Batch batch;
             try (var originals = new OriginalRecordReader(source)) {
                 batch = letters.pack(
-                        nextOffset, to.maxBytes(), clock.nowMs(), to.copies() ? originals::find : offset -> null);
-                if (originals.remoteOffset() >= 0) {
+                        nextOffset,
+                        to.maxBytes(),
+                        clock.nowMs(),
+                        to.copies() ? originals::find : offset -> null,
+                        () -> originals.remoteOffset() >= 0);
+                if (batch == null) {
                     // A letter must not lose its key and value to a store that is slow. This gives up the turn.
                     PartitionReads.whenReadable(source, originals.remoteOffset())
                             .whenComplete((nothing, failure) -> timer.schedule(SHORTEST_PAUSE_MS, this::queue));
