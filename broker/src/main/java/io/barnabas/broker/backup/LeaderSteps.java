@@ -24,6 +24,9 @@ record LeaderSteps(BackupContext context, MetadataImage image) {
     /** Less than the hold of the log starts. */
     static final long UPLOAD_MS = BackupAction.HOLD_MS - 2 * ClusterCalls.PATIENCE_MS;
 
+    /** A failing store gives each partition the same one. */
+    private static final int MAX_PROBLEMS = 5;
+
     /** Completes when the committed pointers have all that the logs have now. */
     CompletableFuture<BackupStepResponse> upload(List<LedPartition> partitions) {
         var leaders = partitions.stream().map(this::leader).toList();
@@ -67,7 +70,9 @@ record LeaderSteps(BackupContext context, MetadataImage image) {
             bytes += leader.restoredBytes();
             problem(leader, StoreWork.RESTORE).ifPresent(problems::add);
         }
-        return new BackupStepResponse().copiedBytes(bytes).problems(Sentences.shortened(problems));
+        return new BackupStepResponse()
+                .copiedBytes(bytes)
+                .problems(problems.stream().limit(MAX_PROBLEMS).toList());
     }
 
     private Optional<String> problem(TierLeader leader, StoreWork work) {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Words for plans and results. A cluster may have any number of topics and groups, but a message must stay short. */
+/** Words for plans and results. A cluster may have any number of topics and groups, but a message has a limit. */
 final class Sentences {
     private static final int MAX_NAMES = 10;
-    private static final int MAX_SENTENCES = 50;
+    private static final int MAX_SENTENCES = 10_000;
     private static final int MAX_CHARS = 2_000;
 
     private Sentences() {}

@@ -15,8 +15,8 @@ import io.barnabas.storage.testing.Wait;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** One shell that runs the {@code sh} blocks of docs/guides/migrate.md in order, each when the test says so. */
-final class Guide implements AutoCloseable {
+/** One shell that runs the {@code sh} blocks of a guide in order, each when the test says so. */
+public final class Guide implements AutoCloseable {
     /** How many records are migrated. bin/release uses ten million. */
     static final long RECORDS = Long.getLong("records", 100_000);
     /** For anything that reads or writes all records. It grows with them, so that a stall ends a run of CI early. */
@@ -30,9 +30,10 @@ final class Guide implements AutoCloseable {
     private int current = -1;
 
     /** @param localize replaces what the reader would replace */
-    Guide(Path folder, UnaryOperator<String> localize) throws IOException {
+    public Guide(String page, Path folder, UnaryOperator<String> localize) throws IOException {
         this.folder = folder;
-        blocks = BLOCK.matcher(Files.readString(Build.SOURCES.resolve("docs/guides/migrate.md")))
+        blocks = BLOCK.matcher(
+                        Files.readString(Build.SOURCES.resolve("docs/guides").resolve(page)))
                 .results()
                 .map(block -> localize.apply(block.group(1)))
                 .toList();
@@ -59,7 +60,7 @@ final class Guide implements AutoCloseable {
     }
 
     /** Runs the next block, which must have these words, and returns what it has printed. */
-    String run(String words) throws IOException {
+    public String run(String words) throws IOException {
         begin(words);
         return awaitEnd();
     }
@@ -88,7 +89,7 @@ final class Guide implements AutoCloseable {
     }
 
     /** Checks that no block is left, and that the command in the background ends well by itself. */
-    void assertComplete() {
+    public void assertComplete() {
         assertEquals(blocks.size(), current + 1, "blocks that have run");
         Side.await("the shell ends", () -> !shell.isAlive());
         assertEquals(0, shell.exitValue());

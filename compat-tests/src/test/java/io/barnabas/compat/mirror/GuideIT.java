@@ -81,7 +81,7 @@ class GuideIT {
         allow("User:" + KcatGroup.USER + " consumer topic:orders group:live group:late");
         source.createTopic(TOPIC, OrderWriter.PARTITIONS, Map.of());
         source.createTopic(OrderCounter.OUTPUT, 1, Map.of());
-        guide = keep(new Guide(home, block -> block.replace("/etc/barnabas", home.toString())));
+        guide = keep(new Guide("migrate.md", home, block -> block.replace("/etc/barnabas", home.toString())));
     }
 
     private void allow(String rule) {
