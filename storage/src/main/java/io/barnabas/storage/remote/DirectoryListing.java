@@ -46,11 +46,9 @@ final class DirectoryListing {
             var key = waiting.pollFirst();
             if (key.endsWith("/")) {
                 visit(key);
-            } else if (disk.isDirectory(root.resolve(key))) {
+            } else if (disk.isDirectory(root.resolve(key)) || !addUnlessFolder(key)) {
                 // Its turn comes later: "a-b" is greater than "a", but less than "a/b".
                 waiting.add(key + "/");
-            } else if (key.compareTo(afterKey) > 0) {
-                add(key);
             }
         }
     }
@@ -71,15 +69,22 @@ final class DirectoryListing {
         }
     }
 
-    private void add(String key) throws IOException {
+    /** Returns false for a folder, which an earlier look has missed if it is new, or if the file system failed then. */
+    private boolean addUnlessFolder(String key) throws IOException {
         var file = root.resolve(key);
         try {
-            page.add(new StoredObject(key, disk.sizeBytes(file)));
-        } catch (IOException e) {
-            // Others delete objects and create folders during a listing.
-            if (!(e instanceof NoSuchFileException) && !disk.isDirectory(file)) {
-                throw e;
+            long sizeBytes = disk.sizeBytes(file);
+            if (key.compareTo(afterKey) > 0) {
+                page.add(new StoredObject(key, sizeBytes));
             }
+        } catch (NoSuchFileException deleted) {
+            // Others delete objects during a listing.
+        } catch (IOException e) {
+            if (disk.isDirectory(file)) {
+                return false;
+            }
+            throw e;
         }
+        return true;
     }
 }

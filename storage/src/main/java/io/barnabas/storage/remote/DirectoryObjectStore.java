@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -101,7 +102,7 @@ public final class DirectoryObjectStore implements ObjectStore {
         run("delete objects", () -> {
             var folders = new LinkedHashSet<Path>();
             for (var file : files) {
-                if (disk.isDirectory(file.getParent()) && !disk.isDirectory(file)) {
+                if (!disk.isDirectory(file) && !isBelowAnObject(file)) {
                     disk.delete(file);
                     folders.add(file.getParent());
                 }
@@ -137,10 +138,16 @@ public final class DirectoryObjectStore implements ObjectStore {
         } catch (NoSuchObjectException e) {
             throw e;
         } catch (IOException e) {
-            // The message of a FileSystemException is often only a path.
-            var reason = e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
-            throw new IOException("Cannot " + action + " in " + root + " (remote.store.url): " + reason, e);
+            throw cannot(action, e);
+        } catch (DirectoryIteratorException e) {
+            throw cannot(action, e.getCause());
         }
+    }
+
+    private IOException cannot(String action, IOException e) {
+        // The message of a FileSystemException is often only a path.
+        var reason = e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
+        return new IOException("Cannot " + action + " in " + root + " (remote.store.url): " + reason, e);
     }
 
     private void createOnce() throws IOException {
@@ -193,11 +200,20 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private boolean isBelowAnObject(Path file) {
         for (var folder = file.getParent(); !folder.equals(root); folder = folder.getParent()) {
-            if (disk.exists(folder) && !disk.isDirectory(folder)) {
+            if (!disk.isDirectory(folder) && isObject(folder)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** That a path is no directory does not tell, because a failure of the file system gives the same answer. */
+    private boolean isObject(Path path) {
+        try {
+            return disk.sizeBytes(path) >= 0;
+        } catch (IOException noReadableFile) {
+            return false;
+        }
     }
 
     private Void store(Path target, Content content) throws IOException {

@@ -1,6 +1,10 @@
 package io.barnabas.storage.remote;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -9,6 +13,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.RealDisk;
@@ -118,6 +124,63 @@ class DirectoryObjectStoreTest {
         store.put("a", CONTENT);
 
         assertArrayEquals(CONTENT, store.get("a", 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a/b/1"})
+    void aFailedLookAtAFolderLeavesNoGapInAListing(String afterKey) throws IOException {
+        var store = storeThatOnceMisjudges("a/b");
+
+        var keys = store.list("a/", afterKey).stream().map(StoredObject::key).toList();
+
+        assertEquals(afterKey.isEmpty() ? List.of("a/b/1", "a/b/2", "a/c") : List.of("a/b/2", "a/c"), keys);
+    }
+
+    @Test
+    void aFailedLookAtAFolderSkipsNoDeletion() throws IOException {
+        storeThatOnceMisjudges("a/b").delete(List.of("a/b/1", "a/c/below-an-object", "a/b", "none/1"));
+
+        assertEquals(List.of("2"), disk.list(root.resolve("a/b")));
+    }
+
+    @Test
+    void aFolderThatFailsWhileItIsReadIsAFailureOfTheStore() {
+        var store = new DirectoryObjectStore(
+                diskWith("list", path -> {
+                    throw new DirectoryIteratorException(new IOException("Stale file handle"));
+                }),
+                root);
+
+        var failure = assertThrowsExactly(IOException.class, () -> store.list("", ""));
+
+        assertTrue(failure.getMessage().contains("Stale file handle"), failure.getMessage());
+    }
+
+    /** {@link Files#isDirectory} is also false if a file server fails. */
+    private ObjectStore storeThatOnceMisjudges(String folder) throws IOException {
+        for (var key : List.of("a/b/1", "a/b/2", "a/c")) {
+            new DirectoryObjectStore(disk, root).put(key, CONTENT);
+        }
+        var hasFailed = new AtomicBoolean();
+        return new DirectoryObjectStore(
+                diskWith(
+                        "isDirectory",
+                        path -> disk.isDirectory(path)
+                                && (!path.equals(root.resolve(folder)) || hasFailed.getAndSet(true))),
+                root);
+    }
+
+    private Disk diskWith(String replacedMethod, Function<Path, Object> replacement) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            try {
+                return method.getName().equals(replacedMethod)
+                        ? replacement.apply((Path) arguments[0])
+                        : method.invoke(disk, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, handler);
     }
 
     @Test
