@@ -9,7 +9,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -193,6 +195,20 @@ class FaultyS3Test {
 
         assertArrayEquals(Arrays.copyOfRange(content, 5, 200_000), bodies.get(1));
         assertTrue(server.exchanges().get(1).head().startsWith("PUT /bucket/prefix/a "));
+    }
+
+    /** Over TLS, the signature does not cover the body. */
+    @Test
+    void aPutLetsTheServerCheckItsContent() throws Exception {
+        serve(exchange -> exchange.answer(200, "", ETAG));
+        var content = randomBytes(200_000);
+
+        store.put("a", content);
+
+        var digest = Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("MD5").digest(content));
+        var head = server.exchanges().get(0).head();
+        assertTrue(head.contains("Content-MD5: " + digest), head);
     }
 
     @Test

@@ -20,7 +20,9 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** The objects below a prefix of a bucket. */
 public final class S3ObjectStore implements ObjectStore {
@@ -54,8 +56,10 @@ public final class S3ObjectStore implements ObjectStore {
         run("write " + key, "s3:PutObject", (client, call) -> {
             var body = RequestBody.fromContentProvider(
                     () -> new ChunkStream(content, call), content.sizeBytes(), "application/octet-stream");
-            return requireETag(client.putObject(object -> object.bucket(bucket).key(name), body)
-                    .eTag());
+            // Over TLS, nothing else lets the server refuse damaged bytes. A bucket with Object Lock demands it.
+            var digest = Md5Utils.md5AsBase64(new ChunkStream(content, call));
+            var object = PutObjectRequest.builder().bucket(bucket).key(name).contentMD5(digest);
+            return requireETag(client.putObject(object.build(), body).eTag());
         });
     }
 
