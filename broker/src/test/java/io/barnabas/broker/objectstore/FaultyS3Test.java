@@ -251,6 +251,30 @@ class FaultyS3Test {
         assertFails(() -> store.delete(List.of("a", "b", "c")), "1 of 3", "prefix/b", "Allow s3:DeleteObject");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {400, 501})
+    void aServerThatCannotDeleteSeveralObjectsGetsThemOneByOne(int status) throws IOException {
+        serve(exchange -> {
+            switch (requestOf(exchange)) {
+                case "DELETE /bucket/prefix/a" -> exchange.answer(204, "");
+                case "DELETE /bucket/prefix/missing" -> exchange.answer(404, error("NoSuchKey"));
+                case "DELETE /bucket/prefix/kept" -> exchange.answer(403, error("AccessDenied"));
+                default -> exchange.answer(status, error("NotImplemented"));
+            }
+        });
+
+        store.delete(List.of("missing", "a"));
+        int before = server.exchanges().size();
+        assertFails(() -> store.delete(List.of("kept")), "delete kept", "Allow s3:DeleteObject");
+
+        assertEquals(
+                List.of("DELETE /bucket/prefix/missing", "DELETE /bucket/prefix/a", "DELETE /bucket/prefix/kept"),
+                server.exchanges().stream()
+                        .skip(before - 2)
+                        .map(FaultyS3Test::requestOf)
+                        .toList());
+    }
+
     @Test
     void aPageWithoutObjectsDoesNotEndAListing() throws IOException {
         var page =
@@ -338,6 +362,10 @@ class FaultyS3Test {
         } finally {
             System.getProperties().compute(TRUST_STORE, (name, ours) -> before.get(name));
         }
+    }
+
+    private static String requestOf(ScriptedServer.Exchange exchange) {
+        return exchange.head().substring(0, exchange.head().indexOf(" HTTP/"));
     }
 
     private static boolean runs(Thread thread, String method) {

@@ -21,6 +21,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -37,6 +38,9 @@ public final class S3ObjectStore implements ObjectStore {
     private final SdkClients clients;
     private final CallThreads threads;
     private final S3Failures failures;
+
+    /** False once the server has said that it lacks DeleteObjects, as Google's does. */
+    private volatile boolean deletesSeveral = true;
 
     private interface Work<T> {
         T run(S3Client client, StoreCall call) throws IOException;
@@ -122,19 +126,14 @@ public final class S3ObjectStore implements ObjectStore {
         if (objects.isEmpty()) {
             return;
         }
-        var answer = run(
-                "delete objects",
-                DELETE_PERMISSION,
-                (client, call) -> client.deleteObjects(request -> request.bucket(bucket)
-                        .delete(all -> all.objects(objects).quiet(true))));
-        var errors = answer.errors().stream()
-                .filter(error -> !"NoSuchKey".equals(error.code()))
-                .toList();
-        if (!errors.isEmpty()) {
-            var first = errors.get(0);
-            throw new IOException("Cannot delete " + errors.size() + " of " + keys.size() + " objects in " + this
-                    + ", among them " + first.key() + ". "
-                    + failures.explainError(OK, first.code(), first.message(), DELETE_PERMISSION));
+        if (deletesSeveral) {
+            var errors = run("delete objects", DELETE_PERMISSION, (client, call) -> deleteSeveral(client, objects));
+            requireNone(errors, keys.size());
+        }
+        if (!deletesSeveral) {
+            for (var key : keys) {
+                deleteOne(key);
+            }
         }
     }
 
@@ -151,6 +150,51 @@ public final class S3ObjectStore implements ObjectStore {
     private String nameOf(String key) throws IOException {
         ObjectKeys.check(key);
         return settings.prefix() + key;
+    }
+
+    /** Returns the objects that remain, unless it finds that the server lacks this request. */
+    private List<S3Error> deleteSeveral(S3Client client, List<ObjectIdentifier> objects) {
+        try {
+            var answer = client.deleteObjects(request ->
+                    request.bucket(bucket).delete(all -> all.objects(objects).quiet(true)));
+            return answer.errors().stream()
+                    .filter(error -> !"NoSuchKey".equals(error.code()))
+                    .toList();
+        } catch (S3Exception e) {
+            if (!hasCode(e, "NotImplemented")) {
+                throw e;
+            }
+            deletesSeveral = false;
+            return List.of();
+        }
+    }
+
+    private void deleteOne(String key) throws IOException {
+        var name = nameOf(key);
+        run("delete " + key, DELETE_PERMISSION, (client, call) -> {
+            try {
+                return client.deleteObject(object -> object.bucket(bucket).key(name));
+            } catch (S3Exception e) {
+                if (!hasCode(e, "NoSuchKey")) {
+                    throw e;
+                }
+                return null;
+            }
+        });
+    }
+
+    private static boolean hasCode(S3Exception failure, String code) {
+        return failure.awsErrorDetails() != null
+                && code.equals(failure.awsErrorDetails().errorCode());
+    }
+
+    private void requireNone(List<S3Error> errors, int objectCount) throws IOException {
+        if (!errors.isEmpty()) {
+            var first = errors.get(0);
+            throw new IOException("Cannot delete " + errors.size() + " of " + objectCount + " objects in " + this
+                    + ", among them " + first.key() + ". "
+                    + failures.explainError(OK, first.code(), first.message(), DELETE_PERMISSION));
+        }
     }
 
     /** A server may send an empty page before the end. */
