@@ -55,6 +55,10 @@ sealed interface StoreUrl {
                 throw new ConfigException(URL + " must name a bucket after s3://, with at least three letters, digits,"
                         + " dots or hyphens. The address of the server belongs in " + ENDPOINT + ".");
             }
+            if (bucket.endsWith("--x-s3")) {
+                throw new ConfigException(URL + " names a directory bucket (S3 Express), which cannot list its objects"
+                        + " in order. Use a general purpose bucket.");
+            }
             if (!prefix.isEmpty() && !ObjectKeys.isValid(prefix.substring(0, prefix.length() - 1))) {
                 throw new ConfigException("The prefix in " + URL
                         + " must not have . or .. as a name, a backslash or a control character.");

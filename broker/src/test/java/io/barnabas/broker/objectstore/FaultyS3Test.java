@@ -276,6 +276,16 @@ class FaultyS3Test {
     }
 
     @Test
+    void aServerThatIgnoresTheStartOfAListingCausesNoEndlessOne() throws IOException {
+        serve(exchange -> exchange.answer(200, """
+                <ListBucketResult>
+                  <IsTruncated>false</IsTruncated><Contents><Key>prefix/a/b</Key><Size>0</Size></Contents>
+                </ListBucketResult>"""));
+
+        assertFails(() -> store.list("a/", page -> server.exchanges().size() < 3), "ignores start-after");
+    }
+
+    @Test
     void aPageWithoutObjectsDoesNotEndAListing() throws IOException {
         var page =
                 "<ListBucketResult><IsTruncated>true</IsTruncated><NextContinuationToken>more</NextContinuationToken>"

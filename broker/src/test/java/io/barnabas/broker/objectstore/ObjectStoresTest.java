@@ -78,6 +78,7 @@ class ObjectStoresTest {
         "url, s3://abc/hunter2@bucket, must not have a user",
         "url, s3://bucket?secret=hunter2, must not have a user",
         "url, s3://bucket/a/../b, The prefix",
+        "url, s3://records--use1-az4--x-s3/a, directory bucket",
         "url, file:, must name a directory",
         "url, file://me:hunter2@host/a, must name a directory",
         "url, file:/a%00, cannot have",

@@ -114,7 +114,13 @@ public final class S3ObjectStore implements ObjectStore {
         } else if (afterKey.compareTo(folder) > 0) {
             return List.of();
         }
-        return run("list " + folder, "s3:ListBucket", (client, call) -> firstPage(client, request));
+        return run("list " + folder, "s3:ListBucket", (client, call) -> {
+            var page = firstPage(client, request);
+            if (page.stream().anyMatch(object -> object.key().equals(afterKey))) {
+                throw new ForeignAnswerException("its listing ignores start-after, and so would never end");
+            }
+            return page;
+        });
     }
 
     @Override
