@@ -303,6 +303,7 @@ class FaultyS3Test {
         "301, PermanentRedirect, The bucket is in the region eu-north-1",
         "400, ExpiredToken, remote.store.credentials",
         "403, AccessDenied, Allow s3:GetObject and s3:ListBucket",
+        "403, InvalidObjectState, archive",
         "404, NoSuchBucket, remote.store.url",
         "500, InternalError, a problem of its own"
     })

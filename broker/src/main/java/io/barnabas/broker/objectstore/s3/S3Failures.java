@@ -74,6 +74,8 @@ record S3Failures(S3Settings settings) {
             case "AccessDenied", "AllAccessDisabled" ->
                 "The credentials lack a permission. Allow " + permission + ", and check that the bucket "
                         + settings.bucket() + " exists";
+            case "InvalidObjectState" ->
+                "The object is in an archive. Restore it, and remove the bucket's rule that archives objects";
             case "SlowDown" -> server() + " gets too many requests";
             default -> {
                 if (status >= 500 || (status == 200 && !code.isEmpty())) {
