@@ -22,10 +22,7 @@ import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.remote.ObjectStore.StoredObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.barnabas.broker.objectstore.Stores.assertFails;
@@ -37,7 +34,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** What every store does. */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class ObjectStoreContract {
     static final byte[] SMALL = {1, 2, 3};
 
@@ -132,9 +128,7 @@ abstract class ObjectStoreContract {
         assertArrayEquals(randomBytes(300_000), store.get("new/part", 300_000));
     }
 
-    /** First, because its objects are empty, and SeaweedFS takes no others just after its start. */
     @Test
-    @Order(1)
     void aListingHasPagesInTheOrderOfTheKeys() throws Exception {
         var keys = IntStream.range(0, ObjectStore.MAX_KEYS + 10)
                 .mapToObj(i -> "t/%02d/%04d".formatted(i / 70, i))

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The server for S3 that CI has. In its first 15 s, a put that is not empty waits for the end of that time. So start it
- * before all else, and once for a class.
- */
+/** The server for S3 that CI has. */
 public final class SeaweedFs extends S3Server {
     /** A user who may read and list, with the same secret key. */
     public static final String READER = "reader";
@@ -37,11 +34,22 @@ public final class SeaweedFs extends S3Server {
         var server = new SeaweedFs();
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("users.json"), USERS);
+        createVolumeZero(directory);
         var command = new ProcessBuilder(server.command());
-        // Only its first volume is created at once.
+        // When it needs more space, one volume is enough.
         command.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
         server.launch(command, directory, server::isReady);
         return server;
+    }
+
+    /**
+     * In its first 15 s, version 4.18 delays every put that is not empty, unless its highest volume id is 0. The volumes
+     * that it creates itself begin at 1.
+     */
+    private static void createVolumeZero(Path directory) throws IOException {
+        byte formatVersion = 3;
+        Files.write(directory.resolve(BUCKET + "_0.dat"), new byte[] {formatVersion, 0, 0, 0, 0, 0, 0, 0});
+        Files.write(directory.resolve(BUCKET + "_0.idx"), new byte[0]);
     }
 
     @Override
