@@ -37,7 +37,7 @@ sealed interface StoreUrl {
         }
     }
 
-    /** @param prefix is empty, or ends with a slash */
+    /** The prefix is empty, or ends with a slash. */
     record InBucket(String bucket, String prefix) implements StoreUrl {
         /** Wider than Amazon's rule for new buckets, because old buckets and other servers have such names. */
         private static final Pattern NAME = Pattern.compile("\\p{Alnum}[\\w.-]{1,253}\\p{Alnum}");
@@ -67,7 +67,7 @@ sealed interface StoreUrl {
         }
     }
 
-    /** @throws ConfigException if it names neither a directory nor a bucket */
+    /** Throws a {@link ConfigException} if the text names neither a directory nor a bucket. */
     static StoreUrl parse(String text) {
         if (text.regionMatches(true, 0, "file:", 0, "file:".length())) {
             return InDirectory.parse(text.substring("file:".length()));
