@@ -50,7 +50,7 @@ class TierPointersTest {
 
     private AlterTierResponse ask(int broker, AlterTierRequest request) {
         request.brokerId(broker).brokerEpoch(image.cluster().broker(broker).epoch());
-        var decision = TierDecider.alter(image, request);
+        var decision = TierDecider.alter(image, request, false);
         image = image.applyAll(decision.records());
         return decision.response();
     }
