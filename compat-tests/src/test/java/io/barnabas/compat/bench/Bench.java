@@ -94,6 +94,9 @@ public final class Bench {
         var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
         var ofAgent = new AgentScrapes(home, rounds, scale, baseline).run(this::isWanted, figures);
         clusters();
+        if (isWanted(Tiering.NAME)) {
+            new Tiering(home.resolve(Tiering.NAME), scale, figures).run(baseline, rounds);
+        }
         new ProductionMix(home, rounds, scale, warmUp, baseline, figures).run(this::isWanted);
         var ofBacklogs = new Migration(home, rounds, scale, warmUp, baseline).run(this::isWanted, figures);
         fresh("cold-start", FreshStart::coldStart, 1);

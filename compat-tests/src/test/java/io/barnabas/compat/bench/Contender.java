@@ -137,7 +137,7 @@ final class Contender implements AutoCloseable {
     }
 
     /** Unlike {@link Files#walk}, this does not fail if the broker deletes a file meanwhile. */
-    private static long bytes(File file) {
+    static long bytes(File file) {
         var children = file.listFiles();
         return children == null
                 ? file.length()
