@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.WriteMode;
@@ -80,7 +81,10 @@ final class CommittedRecords {
         }
         seen.put(partition, new Seen(leadership.epoch(), view.highWatermark()));
         // A copy that has just jumped to the log start of its source has no record that its followers could lack.
-        if (leadership.mode() != WriteMode.MIRRORED || view.highWatermark() > view.logStartOffset()) {
+        boolean hasJumped = leadership.mode() == WriteMode.MIRRORED && view.highWatermark() <= view.logStartOffset();
+        // Nor has a restored leader at its tiered end: they would get these records from the store.
+        var tier = partition.tier();
+        if (!hasJumped && (tier == null || view.highWatermark() > tier.pointer().endOffset())) {
             highWatermarks.merge(partition.id(), view.highWatermark(), Math::max);
         }
         if (!mayHaveLost) {
@@ -126,7 +130,7 @@ final class CommittedRecords {
                 inOrder,
                 partition,
                 nodeId,
-                "has log start " + view.logStartOffset() + ", local start " + view.localStartOffset()
+                () -> "has log start " + view.logStartOffset() + ", local start " + view.localStartOffset()
                         + ", last stable offset " + view.lastStableOffset() + ", high watermark " + view.highWatermark()
                         + " and log end " + view.logEndOffset());
     }
@@ -160,7 +164,7 @@ final class CommittedRecords {
                                                                 .compact())),
                         partition,
                         nodeId,
-                        "has committed " + here + " at " + batch.baseOffset() + " where there was " + there);
+                        () -> "has committed " + here + " at " + batch.baseOffset() + " where there was " + there);
                 next = batch.nextOffset();
             }
             if (next == offset) {
@@ -193,6 +197,12 @@ final class CommittedRecords {
     long end(TopicIdPartition partition) {
         var known = committed.get(partition);
         return known == null || known.isEmpty() ? 0 : known.lastEntry().getValue().nextOffset;
+    }
+
+    private static void check(boolean holds, Partition partition, int nodeId, Supplier<String> otherwise) {
+        if (!holds) {
+            check(false, partition, nodeId, otherwise.get());
+        }
     }
 
     private static void check(boolean holds, Partition partition, int nodeId, String otherwise) {

@@ -37,6 +37,20 @@ final class PartitionHistory {
         this.survivesPowerLoss = survivesPowerLoss;
     }
 
+    /** The history of a partition that was restored with the records below an offset. */
+    PartitionHistory restoredUpTo(long endOffset, BooleanSupplier isLosingThere) {
+        var restored = new PartitionHistory("restored " + name, survivesPowerLoss, isLosingThere);
+        restored.sent.addAll(sent);
+        restored.exactlyOnce.addAll(exactlyOnce);
+        restored.deletedBelow = deletedBelow;
+        byOffset.forEach((offset, value) -> {
+            if (offset < endOffset) {
+                restored.isAt(value, offset);
+            }
+        });
+        return restored;
+    }
+
     void sent(String value, boolean once) {
         sent.add(value);
         if (once) {
@@ -61,15 +75,21 @@ final class PartitionHistory {
     }
 
     private void isAt(String value, long offset) {
-        check(sent.contains(value), "has " + value + " at " + offset + ", which no client sent");
+        if (!sent.contains(value)) {
+            throw failure("has " + value + " at " + offset + ", which no client sent");
+        }
         if (mayBeLost()) {
             return;
         }
         var other = byOffset.put(offset, value);
-        check(other == null || other.equals(value), "had " + other + " at " + offset + " and now has " + value);
+        if (other != null && !other.equals(value)) {
+            throw failure("had " + other + " at " + offset + " and now has " + value);
+        }
         if (exactlyOnce.contains(value)) {
             var before = offsets.put(value, offset);
-            check(before == null || before == offset, "has " + value + " twice: at " + before + " and " + offset);
+            if (before != null && before != offset) {
+                throw failure("has " + value + " twice: at " + before + " and " + offset);
+            }
         }
     }
 
@@ -153,8 +173,13 @@ final class PartitionHistory {
 
     void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw new AssertionError(name + " " + otherwise);
+            throw failure(otherwise);
         }
+    }
+
+    /** For checks that run so often that their messages would cost time. */
+    AssertionError failure(String finding) {
+        return new AssertionError(name + " " + finding);
     }
 
     @Override

@@ -161,7 +161,7 @@ final class RepeatingReader extends PartitionClient {
                         && uploaded.leaderEpoch() == batch.partitionLeaderEpoch()
                         && (!readsCommitted || batch.isControl() || uploaded.isAborted() == isHidden));
         if (!isSame) {
-            target.history().check(false, "gives " + this + " something else than " + uploaded);
+            throw target.history().failure("gives " + this + " something else than " + uploaded);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.barnabas.broker.simulation;
 
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Scenarios in which replicas or the metadata lack what the store has. Each returns whether its situation arose. */
@@ -123,13 +124,22 @@ final class ReplicaScenarios {
 
     /** The only replica loses records that it has uploaded. */
     static boolean powerLoss(TieringRun run) {
-        run.createTopics();
+        run.createTopics(1, Map.of("internal.segment.bytes", run.number(500, 6_000)));
         run.load();
         run.transact();
         run.disturbStore();
         boolean wasBehind = false;
         for (long times = run.events.between(2, 3); times > 0; times--) {
-            run.time.passUpTo(3_000);
+            run.time.passUpTo(2_000);
+            if (run.events.chance(0.7)) {
+                // Before the next roll flushes what was uploaded.
+                long tieredEnd = run.tiered().uploaded().pointer().endOffset();
+                long untilNs = run.events.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+                run.time.await(
+                        "the leader uploads",
+                        () -> run.tiered().uploaded().pointer().endOffset() > tieredEnd
+                                || run.events.nanoTime() > untilNs);
+            }
             run.cluster.crash(Crash.POWER_LOSS, true);
             run.time.await("it has its log", () -> run.tiered().replica(1) != null);
             wasBehind |= needsRestart(run.tiered(), 1);

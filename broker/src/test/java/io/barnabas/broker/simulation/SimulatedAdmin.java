@@ -6,18 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
+import io.barnabas.protocol.message.BackupJobRequest;
+import io.barnabas.protocol.message.BackupJobResponse;
 import io.barnabas.protocol.message.DeleteRecordsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.protocol.tier.BackupPhase;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /** Sends single requests for a test that waits for them. It repeats each until it gets the answer that it needs. */
@@ -33,19 +38,11 @@ final class SimulatedAdmin {
         this.cluster = cluster;
     }
 
-    /** @param node is negative while there is none to ask */
+    /** The node is negative while there is none to ask. */
     <R extends ApiMessage> R ask(IntSupplier node, Supplier<ApiMessage> request, int version, Predicate<R> isFinal) {
         var answers = new ArrayList<R>();
         time.poll("a request is answered as it should be", () -> {
-            var connection = node.getAsInt() < 0 ? null : cluster.connect(node.getAsInt());
-            if (connection == null) {
-                return false;
-            }
-            Optional<R> answer = time.result(
-                    "a node answers",
-                    done -> connection.<R>send(
-                            request.get(), version, (response, failure) -> done.accept(Optional.ofNullable(response))));
-            connection.end();
+            Optional<R> answer = node.getAsInt() < 0 ? Optional.empty() : send(node.getAsInt(), request.get(), version);
             if (answer.isPresent() && !isFinal.test(answer.get())) {
                 time.events().log("admin: " + answer.get());
                 time.passUpTo(MAX_PAUSE_MS);
@@ -55,6 +52,20 @@ final class SimulatedAdmin {
             return answer.isPresent();
         });
         return answers.get(0);
+    }
+
+    /** Empty if the connection is refused or ends. */
+    private <R extends ApiMessage> Optional<R> send(int nodeId, ApiMessage request, int version) {
+        var connection = cluster.connect(nodeId);
+        if (connection == null) {
+            return Optional.empty();
+        }
+        Optional<R> answer = time.result(
+                "a node answers",
+                done -> connection.<R>send(
+                        request, version, (response, failure) -> done.accept(Optional.ofNullable(response))));
+        connection.end();
+        return answer;
     }
 
     void configure(WatchedTopic topic, Map<String, String> configs) {
@@ -92,6 +103,33 @@ final class SimulatedAdmin {
                 response -> response.errorCode() == ErrorCode.NONE.code()
                         && response.responses().get(0).partitions().get(0).errorCode() == ErrorCode.NONE.code());
         time.poll("the reassignment ends", () -> topic.image().replicas().equals(wanted));
+    }
+
+    /**
+     * Carries out a backup or a restore like its command, which is repeated until it succeeds.
+     *
+     * @param isEnough ends the wait early; the result is then null
+     */
+    BackupJobResponse job(BackupJobRequest request, BooleanSupplier isEnough) {
+        var results = new ArrayList<BackupJobResponse>();
+        time.poll("the job succeeds", () -> {
+            int nodeId = cluster.any().nodeId();
+            request.jobId(new Uuid(time.events().random().nextLong(), 1)).confirmed(false);
+            while (!isEnough.getAsBoolean()) {
+                var response = this.<BackupJobResponse>send(nodeId, request, 0).orElse(null);
+                time.events().log("admin: " + response);
+                if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
+                    return false;
+                }
+                var phase = BackupPhase.values()[response.phase()];
+                if (phase == BackupPhase.DONE) {
+                    return response.problems().isEmpty() && results.add(response);
+                }
+                request.confirmed(phase != BackupPhase.PLANNING);
+            }
+            return true;
+        });
+        return results.isEmpty() ? null : results.get(0);
     }
 
     void deleteRecords(WatchedTopic topic, long offset) {

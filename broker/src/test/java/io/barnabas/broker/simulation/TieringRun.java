@@ -39,12 +39,12 @@ final class TieringRun {
     private int downloads;
     private int deletions;
 
-    /** @param settings for all nodes */
+    /** The settings are for all nodes. */
     TieringRun(SimulatedTime time, int size, Map<String, String> settings) {
         this(time, new SimulatedNetwork(time.events()), new SimulatedStore(time.events()), size, settings);
     }
 
-    TieringRun(
+    private TieringRun(
             SimulatedTime time,
             SimulatedNetwork network,
             SimulatedStore store,
@@ -60,6 +60,11 @@ final class TieringRun {
         cluster.whenLossIsPossible(this::beginLoss);
         store.watch(this::count);
         time.drive(cluster);
+    }
+
+    /** Starts another cluster with the same store. */
+    TieringRun neighbour(String clusterId, int size) {
+        return new TieringRun(time, new SimulatedNetwork(events, clusterId), store, size, Map.of());
     }
 
     private Map<String, String> withDefaults(Map<String, String> settings) {
@@ -89,6 +94,13 @@ final class TieringRun {
     }
 
     private void count(StoreCall call) {
+        var network = cluster.network();
+        if (!call.process().network().equals(network)) {
+            return;
+        }
+        if (call.kind() != CallKind.GET && !call.key().split("/", 3)[1].startsWith(network.clusterId() + ".")) {
+            throw new AssertionError("Outside the cluster's own folders: " + call.kind() + " " + call.key());
+        }
         if (call.isOfPartition()) {
             downloads += call.kind() == CallKind.GET && !UploadName.isIndex(call.key()) ? 1 : 0;
             deletions += call.kind() == CallKind.DELETE ? 1 : 0;
@@ -173,15 +185,19 @@ final class TieringRun {
     void produce() {
         int count = (int) events.between(40, 120);
         for (var topic : topics) {
-            begin(new IdempotentProducer(cluster, "idempotent" + clients.size(), topic.target(), count));
+            begin(new IdempotentProducer(cluster, nameFor("idempotent"), topic.target(), count));
         }
+    }
+
+    private String nameFor(String client) {
+        return client + clients.size() + " of " + cluster.network().clusterId();
     }
 
     void transact() {
         hasTransactions = true;
         var targets = topics.stream().map(WatchedTopic::target).toList();
         begin(new TransactionalProducer(
-                cluster, "transactional" + clients.size(), transactions, targets, (int) events.between(4, 8)));
+                cluster, nameFor("transactional"), transactions, targets, (int) events.between(4, 8)));
     }
 
     void read() {

@@ -45,12 +45,26 @@ class TieringSimulation {
         OFF_AND_ON(ANY, DeletionScenarios::offAndOn),
         TOPIC_DELETION(ANY, DeletionScenarios::topicDeletion),
         COMPACTED_AND_REBUILT(3, CompactionScenarios::rebuiltFromTheStore),
-        DOWNLOAD_IS_CUT_SHORT(3, CompactionScenarios::downloadIsCutShort);
+        DOWNLOAD_IS_CUT_SHORT(3, CompactionScenarios::downloadIsCutShort),
+        BACKUPS_PROTECT_THEIR_OBJECTS(
+                ANY, BackupScenarios::backupsProtectTheirObjects, Map.of("remote.backup.interval.ms", "1500")),
+        // The backup that is restored must outlive the repetitions of the command.
+        RESTORE(
+                ANY,
+                BackupScenarios::restore,
+                Map.of("remote.backup.interval.ms", "2500", "remote.delete.delay.ms", "600000"));
 
         private final int size;
         private final Predicate<TieringRun> script;
 
+        private final Map<String, String> settings;
+
         Scenario(int size, Predicate<TieringRun> script) {
+            this(size, script, Map.of());
+        }
+
+        Scenario(int size, Predicate<TieringRun> script, Map<String, String> settings) {
+            this.settings = settings;
             this.size = size;
             this.script = script;
         }
@@ -116,8 +130,9 @@ class TieringSimulation {
         var scenario = Scenario.of(seed);
         var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
-            int size = scenario.size != ANY ? scenario.size : events.chance(0.35) ? 3 : 1;
-            boolean arose = scenario.script.test(new TieringRun(new SimulatedTime(events, failures), size, Map.of()));
+            int size = scenario.size != ANY ? scenario.size : events.chance(0.3) ? 3 : 1;
+            boolean arose =
+                    scenario.script.test(new TieringRun(new SimulatedTime(events, failures), size, scenario.settings));
             if (only) {
                 System.out.println(events.history());
             }

@@ -48,7 +48,9 @@ final class UploadedRecords {
     private TierPointer pointer = TierPointer.NONE;
     private long highestEnd;
     private int leastLeaderEpoch;
-    private int firstOwnEpoch;
+    private long highestStart;
+    /** The uploads below this offset were restored. */
+    private long inheritedEnd;
 
     UploadedRecords(SimulatedCluster cluster, Target target, boolean isCompacted) {
         this.cluster = cluster;
@@ -77,6 +79,19 @@ final class UploadedRecords {
     /** The highest tiered end so far, also of a folder that is given up. */
     long highestEnd() {
         return highestEnd;
+    }
+
+    /** The highest log start so far. Metadata from a backup may bring back the records before it. */
+    long highestStart() {
+        return highestStart;
+    }
+
+    /** The partition is restored from another one, and must have its batches below an offset. */
+    void inherit(UploadedRecords source, long endOffset) {
+        batches.putAll(source.batches);
+        batches.values().removeIf(batch -> batch.baseOffset >= endOffset);
+        inheritedEnd = endOffset;
+        follow();
     }
 
     /** Null if no such batch was uploaded. */
@@ -108,7 +123,7 @@ final class UploadedRecords {
 
     private boolean isRestored(String key) {
         return UploadName.ofKey(pointer.folder(), key)
-                .filter(name -> name.leaderEpoch() < firstOwnEpoch)
+                .filter(name -> name.firstOffset() < inheritedEnd)
                 .isPresent();
     }
 
@@ -123,13 +138,17 @@ final class UploadedRecords {
                 .log(target.history() + ": revision " + next.revision() + " has the offsets from " + next.startOffset()
                         + " to " + next.endOffset() + ", last " + next.lastUpload());
         if (!next.folder().equals(pointer.folder())) {
-            batches.clear();
-            firstOwnEpoch = next.firstOwnEpoch();
+            batches.values().removeIf(batch -> batch.baseOffset >= inheritedEnd);
         } else if (pointer.hasRecords() || leastLeaderEpoch == 0) {
             // A log start above all uploads is not in the store, so lost metadata takes it along.
             check(next.endOffset() >= pointer.endOffset(), "has its tiered end fall to " + next.endOffset());
         }
+        if (next.isRestoring() != pointer.isRestoring()) {
+            // From now on the objects must be in the partition's own folder.
+            chain = List.of();
+        }
         pointer = next;
+        highestStart = Math.max(highestStart, next.startOffset());
         highestEnd = Math.max(highestEnd, next.endOffset());
         try {
             readChain();
@@ -152,7 +171,7 @@ final class UploadedRecords {
         for (var line : liveLines(log)) {
             boolean fits = next.isEmpty() ? line.firstOffset() <= offset : line.firstOffset() == offset;
             if (!fits) {
-                check(false, "has " + line + " after offset " + offset);
+                throw failure("has " + line + " after offset " + offset);
             }
             var upload = uploads.get(line.name());
             next.add(upload != null ? upload : read(log, line));
@@ -225,14 +244,14 @@ final class UploadedRecords {
                 batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc(), isAborted, records);
         var before = batches.put(batch.baseOffset(), here);
         if (before != null && !isSame(here, before.nextOffset, before.leaderEpoch, before.crc)) {
-            check(false, "has uploaded " + here + " where it had uploaded " + before);
+            throw failure("has uploaded " + here + " where it had uploaded " + before);
         }
         var committed = cluster.committed().of(target.id()).get(batch.baseOffset());
         if (!target.history().mayHaveLost()
-                && !pointer.isRestoring()
+                && batch.baseOffset() >= inheritedEnd
                 && (committed == null
                         || !isSame(here, committed.nextOffset(), committed.leaderEpoch(), committed.crc()))) {
-            check(false, "has uploaded " + here + " where the replicas have committed " + committed);
+            throw failure("has uploaded " + here + " where the replicas have committed " + committed);
         }
         return here;
     }
@@ -256,7 +275,11 @@ final class UploadedRecords {
 
     private void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw new AssertionError(target.history() + " " + otherwise + ". " + pointer);
+            throw failure(otherwise);
         }
+    }
+
+    private AssertionError failure(String finding) {
+        return target.history().failure(finding + ". " + pointer);
     }
 }

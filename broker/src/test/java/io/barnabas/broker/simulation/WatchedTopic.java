@@ -129,8 +129,8 @@ final class WatchedTopic {
                 for (var batch : upload.batches()) {
                     long offset = batch.nextOffset() - 1;
                     int epoch = log.epochAt(offset).orElse(-1);
-                    if (offset >= uploaded.pointer().startOffset() && epoch != batch.leaderEpoch()) {
-                        history().check(false, "has epoch " + epoch + " on node " + nodeId + " for " + batch);
+                    if (offset >= uploaded.highestStart() && epoch != batch.leaderEpoch()) {
+                        throw history().failure("has epoch " + epoch + " on node " + nodeId + " for " + batch);
                     }
                 }
             }

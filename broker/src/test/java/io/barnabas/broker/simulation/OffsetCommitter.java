@@ -1,0 +1,60 @@
+package io.barnabas.broker.simulation;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.OffsetCommitRequest;
+import io.barnabas.protocol.message.OffsetCommitResponse;
+
+/** Commits the end of the records that clients know, again and again. The metadata of each offset repeats it. */
+final class OffsetCommitter extends SimulatedClient {
+    static final String GROUP = "group";
+
+    private static final long MAX_PAUSE_MS = 200;
+
+    private final Target target;
+    private boolean found;
+    private boolean done;
+    private long committed = -1;
+
+    OffsetCommitter(SimulatedCluster cluster, Target target) {
+        super(cluster, "commits of " + target.history());
+        this.target = target;
+    }
+
+    /** The last offset that was acknowledged; −1 if there is none. */
+    long committed() {
+        return committed;
+    }
+
+    void stop() {
+        done = true;
+    }
+
+    @Override
+    boolean isDone() {
+        return done;
+    }
+
+    @Override
+    void step(ClientConnection open) {
+        if (!found) {
+            findCoordinator((byte) 0, GROUP, isFound -> {
+                found = isFound;
+                stepWithin(MAX_PAUSE_MS);
+            });
+            return;
+        }
+        long offset = target.history().end();
+        var topic = new OffsetCommitRequest.OffsetCommitRequestTopic().name(target.topic());
+        topic.partitions()
+                .add(new OffsetCommitRequest.OffsetCommitRequestPartition()
+                        .committedOffset(offset)
+                        .committedMetadata(Long.toString(offset)));
+        var request = new OffsetCommitRequest().groupId(GROUP).generationIdOrMemberEpoch(-1);
+        request.topics().add(topic);
+        this.<OffsetCommitResponse>call(request, 8, response -> {
+            found = response.topics().get(0).partitions().get(0).errorCode() == ErrorCode.NONE.code();
+            committed = found ? offset : committed;
+            stepWithin(MAX_PAUSE_MS);
+        });
+    }
+}
