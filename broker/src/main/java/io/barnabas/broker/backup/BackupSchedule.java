@@ -65,7 +65,7 @@ final class BackupSchedule {
         return isInCharge ? deleteOld(image) : CompletableFuture.completedFuture(null);
     }
 
-    /** An idle cluster is backed up too: only reading all offsets shows that it is idle, and then one PUT is left. */
+    /** An idle cluster is backed up too: only reading all offsets shows that it is idle, and then little is left. */
     private boolean isDue(MetadataImage image) {
         return intervalMs > 0
                 && image.tiers().pointerCount() > 0

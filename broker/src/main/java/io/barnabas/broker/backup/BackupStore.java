@@ -2,6 +2,7 @@ package io.barnabas.broker.backup;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import io.barnabas.broker.text.Size;
@@ -43,6 +44,11 @@ record BackupStore(ObjectStore store) {
         // A backup that this heap cannot read again would be worse than none.
         decode(name, bytes);
         store.put(name.key(), bytes);
+        // Nothing else reads it before the day on which it is needed, and it frees the uploads of the one before.
+        if (!Arrays.equals(bytes, store.get(name.key(), MAX_BYTES))) {
+            store.delete(List.of(name.key()));
+            throw new IOException("The store has changed the content of " + name.key());
+        }
     }
 
     static void requireFits(long bytes) {
