@@ -54,6 +54,11 @@ public record BackupContext(
         return due;
     }
 
+    /** Begins work on one of the {@link #threads}. What it throws fails the stage. */
+    <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> work) {
+        return CompletableFuture.completedFuture(null).thenComposeAsync(nothing -> work.get(), threads);
+    }
+
     /** Completes like the stage, or with null once the time has passed. */
     <T> CompletableFuture<T> atMost(long timeoutMs, CompletionStage<T> stage) {
         var first = new CompletableFuture<T>();

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -147,9 +146,7 @@ final class ClusterCalls {
     }
 
     private <T> CompletableFuture<T> retrying(long endMs, int failures, Supplier<CompletableFuture<T>> call) {
-        return context.threads()
-                .call(call::get)
-                .thenCompose(Function.identity())
+        return context.begin(call)
                 .exceptionallyCompose(
                         failure -> FINAL.contains(BackupFailures.code(failure)) || context.steadyMs() >= endMs
                                 ? CompletableFuture.failedFuture(failure)

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.barnabas.protocol.PartitionId;
@@ -53,24 +52,25 @@ final class CopyWatch {
 
     /** Completes with what was not copied. */
     CompletableFuture<List<String>> await(BooleanSupplier isWanted) {
-        var unused = context.threads()
-                .call(this::check)
-                .thenCompose(Function.identity())
-                .whenComplete((nothing, failure) -> {
-                    if (failure != null) {
-                        problems = List.of(BackupFailures.message(failure));
-                    }
-                    if (!isWanted.getAsBoolean()) {
-                        ended.complete(List.of("The objects are still being copied."));
-                    } else if (context.steadyMs() - wellMs >= STALLED_MS) {
-                        ended.complete(Stream.concat(
-                                        problems.stream(), Stream.of("The brokers keep trying to copy the objects."))
-                                .toList());
-                    } else if (!ended.isDone()) {
-                        context.tier().timer().schedule(CHECK_MS, () -> await(isWanted));
-                    }
-                });
+        watch(isWanted);
         return ended;
+    }
+
+    private void watch(BooleanSupplier isWanted) {
+        var unused = context.begin(this::check).whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                problems = List.of(BackupFailures.message(failure));
+            }
+            if (!isWanted.getAsBoolean()) {
+                ended.complete(List.of("The objects are still being copied."));
+            } else if (context.steadyMs() - wellMs >= STALLED_MS) {
+                ended.complete(
+                        Stream.concat(problems.stream(), Stream.of("The brokers keep trying to copy the objects."))
+                                .toList());
+            } else if (!ended.isDone()) {
+                context.tier().timer().schedule(CHECK_MS, () -> watch(isWanted));
+            }
+        });
     }
 
     private CompletableFuture<Void> check() {

@@ -14,7 +14,7 @@ public enum SettingPresence {
     EQUAL,
     DIFFERENT;
 
-    /** @throws IllegalArgumentException if the record is no such setting */
+    /** Throws IllegalArgumentException if the record is no such setting. */
     public static SettingPresence of(MetadataImage image, ApiMessage record) {
         if (record instanceof AccessControlEntryRecord acl) {
             return image.acls().contains(AclBinding.of(acl)) ? EQUAL : ABSENT;

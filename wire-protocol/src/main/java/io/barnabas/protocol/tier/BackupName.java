@@ -47,7 +47,7 @@ public record BackupName(String cluster, long timeMs) {
         return new StoreLayout(cluster);
     }
 
-    /** @param wanted a cluster id, or the name of a cluster in the store */
+    /** Whether its cluster has this id, or this name in the store. */
     public boolean isOf(String wanted) {
         return cluster.equals(wanted) || cluster.startsWith(wanted + ".");
     }

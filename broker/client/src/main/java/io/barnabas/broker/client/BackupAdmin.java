@@ -36,7 +36,7 @@ public record BackupAdmin(Client client) {
     }
 
     public ListBackupsResponse list() {
-        ListBackupsResponse response = ask(anyBroker(), new ListBackupsRequest());
+        var response = (ListBackupsResponse) ask(anyBroker(), new ListBackupsRequest());
         Client.check(response.errorCode(), response.errorMessage());
         return response;
     }
@@ -81,7 +81,7 @@ public record BackupAdmin(Client client) {
     private BackupJobResponse await(
             BackupJobHandle job, boolean confirmed, BackupPhase phase, Consumer<BackupJobResponse> progress) {
         while (true) {
-            BackupJobResponse response = ask(job.broker, job.request.confirmed(confirmed));
+            var response = (BackupJobResponse) ask(job.broker, job.request.confirmed(confirmed));
             Client.check(response.errorCode(), response.errorMessage());
             if (response.phase() == EnumCodes.encode(phase)) {
                 return response;
@@ -101,7 +101,7 @@ public record BackupAdmin(Client client) {
                         () -> new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "The cluster has no active broker."));
     }
 
-    private <R extends ApiMessage> R ask(int broker, ApiMessage request) {
+    private ApiMessage ask(int broker, ApiMessage request) {
         try {
             return client.ask(broker, request);
         } catch (ApiException e) {
