@@ -14,6 +14,8 @@ public final class TieredStorage {
     public static Map<String, String> in(Path folder) {
         return Map.of(
                 "remote.store.url", "file:" + folder.resolve("barnabas").toUri().getRawPath(),
+                // A backup uploads the active segment too, at a moment that no test chooses.
+                "remote.backup.interval.ms", "-1",
                 "remote.log.storage.system.enable", "true",
                 "remote.log.storage.manager.class.name",
                         "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
