@@ -1,8 +1,10 @@
 package io.barnabas.broker.partition;
 
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.tier.TierPointer;
@@ -22,11 +24,12 @@ public final class TieredReplica {
 
     private final Partition partition;
     private final AtomicInteger endedDownloads = new AtomicInteger();
+    /** The downloads whose end wakes the fetches. */
+    private final Set<CompletionStage<Void>> awaited = ConcurrentHashMap.newKeySet(0);
+
     private volatile TierState state;
     private volatile Leadership ordered;
     private volatile boolean retentionDue;
-    /** The last download whose end wakes the fetches. */
-    private volatile CompletionStage<Void> awaited;
 
     /** The worker's: the leader epoch for which the log has got all markers that it had lost. */
     private int markersEpoch = -1;
@@ -191,9 +194,9 @@ public final class TieredReplica {
     /** Downloads the records at an offset, and wakes the fetches of the partition when that has ended. */
     void download(long offset) {
         var download = remote().whenReadable(this, offset);
-        if (awaited != download || download.toCompletableFuture().isDone()) {
-            awaited = download;
+        if (awaited.add(download)) {
             download.whenComplete((nothing, failure) -> {
+                awaited.remove(download);
                 endedDownloads.incrementAndGet();
                 partition
                         .worker()

@@ -5,17 +5,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.broker.tier.TierCounts.TierCount;
-import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.dir.LogDirectory;
-import io.barnabas.storage.file.Throttle;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
@@ -31,17 +27,20 @@ final class RemoteReader {
     private final TierContext context;
     private final PartCache cache;
     private final StoreThreads searchers;
-    private final Throttle quota;
     private final AtomicInteger searches = new AtomicInteger();
-    /** Completes when the quota allows reads again. */
-    private volatile CompletableFuture<Void> throttled = CompletableFuture.completedFuture(null);
+    private final DownloadWaiters<TimestampSearch> waiting = new DownloadWaiters<>(TimestampSearch::goOn);
 
     RemoteReader(TierContext context, List<LogDirectory> directories, StoreThreads readers, StoreThreads searchers) {
         this.context = context;
         this.searchers = searchers;
         var config = context.config().get();
-        quota = new Throttle(context.clock()::nanoTime);
-        cache = new PartCache(config.cacheBytes(), config.readerThreads(), directories, readers, context.clock());
+        cache = new PartCache(
+                config.cacheBytes(),
+                config.readerThreads(),
+                new RemoteFetchQuota(context),
+                directories,
+                readers,
+                context.clock());
     }
 
     PartCache cache() {
@@ -64,32 +63,15 @@ final class RemoteReader {
             ReadIsolation isolation,
             boolean atLeastOneBatch)
             throws IOException {
-        if (!throttled.isDone()) {
-            return new ReadResult(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, RecordBytes.EMPTY, null, view);
-        }
         var read = cache.read(uploaded(replica), view, offset, maxBytes, isolation, atLeastOneBatch);
         if (read.records().sizeBytes() > 0) {
-            count(read.records().sizeBytes());
             context.counts().add(TierCount.FETCH_REQUESTS, replica, 1);
             context.counts().add(TierCount.FETCH_BYTES, replica, read.records().sizeBytes());
         }
         return read;
     }
 
-    private void count(int bytes) {
-        double limit = (double) context.config().get().fetchBytesPerSecond();
-        long pauseMs = TimeUnit.NANOSECONDS.toMillis(quota.take(bytes, limit));
-        if (pauseMs > 0) {
-            throttled = context.after(pauseMs);
-        }
-    }
-
     CompletionStage<Void> whenReadable(TieredReplica replica, long offset) {
-        var pause = throttled;
-        return pause.isDone() ? download(replica, offset) : pause;
-    }
-
-    private CompletionStage<Void> download(TieredReplica replica, long offset) {
         return cache.whenHere(uploaded(replica), offset, failure -> noteRead(replica, offset, failure));
     }
 
@@ -135,6 +117,7 @@ final class RemoteReader {
         private final long timestampMs;
         private final long endOffset;
         private final CompletableFuture<TimestampOffset> found;
+        private volatile long awaitedOffset;
 
         TimestampSearch(
                 TieredReplica replica, long timestampMs, long endOffset, CompletableFuture<TimestampOffset> found) {
@@ -158,13 +141,22 @@ final class RemoteReader {
             long from = Math.max(Math.max(offset, uploaded.pointer().startOffset()), part.firstOffset());
             var inPart = cache.firstRecord(uploaded, timestampMs, from);
             if (inPart.isEmpty()) {
-                download(replica, from).thenRun(() -> from(from)).exceptionally(this::fail);
+                awaitedOffset = from;
+                waiting.add(whenReadable(replica, from), this, found);
             } else if (inPart.get().offset() < 0) {
                 from(part.endOffset());
             } else {
                 found.complete(inPart.get());
             }
             return null;
+        }
+
+        private void goOn(Throwable failure) {
+            if (failure == null) {
+                from(awaitedOffset);
+            } else {
+                fail(failure);
+            }
         }
 
         private Void fail(Throwable failure) {

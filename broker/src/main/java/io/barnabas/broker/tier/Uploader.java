@@ -116,8 +116,8 @@ final class Uploader {
     /** Uploads a compacted log anew, up to the tiered end, and replaces all its uploads at once. */
     CompletableFuture<Void> rewrite() {
         var log = pointer.replica().log();
-        return threads.inTurn(() -> {
-                    var old = pointer.get();
+        return threads.call(pointer::get)
+                .thenCompose(old -> {
                     log.pauseCompaction(true);
                     var view = log.view();
                     var empty = TierPointer.first(old.folder(), old.startOffset());
@@ -145,13 +145,14 @@ final class Uploader {
     }
 
     private CompletableFuture<TierPointer> rewriteFrom(PartitionLog log, TierPointer done, TierPointer old) {
-        return write(log, done, old.endOffset())
-                .thenCompose(writer -> writer.isEmpty()
-                        ? nothingLeft(done)
-                        : threads.call(() -> extended(done, finishRewritten(writer, old)))
-                                .thenCompose(next -> next.endOffset() < old.endOffset()
-                                        ? rewriteFrom(log, next, old)
-                                        : CompletableFuture.completedFuture(next)));
+        // A turn for each upload, or a few large logs would hold up the uploads of all others.
+        return threads.inTurn(() -> write(log, done, old.endOffset())
+                        .thenCompose(writer -> writer.isEmpty()
+                                ? nothingLeft(done)
+                                : threads.call(() -> extended(done, finishRewritten(writer, old)))))
+                .thenCompose(next -> next.hasRecords() && next.endOffset() < old.endOffset()
+                        ? rewriteFrom(log, next, old)
+                        : CompletableFuture.completedFuture(next));
     }
 
     private static CompletableFuture<TierPointer> nothingLeft(TierPointer done) {

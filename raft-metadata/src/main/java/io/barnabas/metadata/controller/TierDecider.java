@@ -26,6 +26,8 @@ import io.barnabas.protocol.wire.ApiMessage;
  */
 final class TierDecider {
     private static final int MAX_NAME_LENGTH = 1_024;
+    /** While the store fails, a client that creates and deletes tiered topics would fill the metadata with their folders. */
+    private static final int MAX_RETIRED = 10_000;
 
     private TierDecider() {}
 
@@ -123,6 +125,9 @@ final class TierDecider {
         // The leader tries again. An outdated pointer is corrected before the partition can be read at all.
         if (holdsStarts && before.exists() && !before.outdated() && after.startOffset() > before.startOffset()) {
             return ErrorCode.OFFSET_NOT_AVAILABLE;
+        }
+        if (!before.exists() && image.tiers().retired().size() >= MAX_RETIRED) {
+            return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
         }
         records.add(record);
         return ErrorCode.NONE;

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -16,6 +17,7 @@ import io.barnabas.protocol.message.AlterTierRequest;
 import io.barnabas.protocol.message.AlterTierRequest.TierPointerChange;
 import io.barnabas.protocol.message.AlterTierResponse;
 import io.barnabas.protocol.metadata.RemoveTopicRecord;
+import io.barnabas.protocol.metadata.RetiredFolderRecord;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.protocol.tier.TierCodec;
 import io.barnabas.protocol.tier.TierPointer;
@@ -101,6 +103,19 @@ class TierPointersTest {
         image = offAndOn.after();
         ask(2, new AlterTierRequest().notedFolders(List.of(FIRST.folder())));
         assertEquals(Set.of(), image.tiers().retired());
+    }
+
+    @Test
+    void noFolderIsAddedWhileTooManyAreRetired() {
+        image = image.applyAll(IntStream.range(1, 10_000)
+                .<ApiMessage>mapToObj(i -> new RetiredFolderRecord().folder("folder " + i))
+                .toList());
+        assertEquals(ErrorCode.NONE, commit(1, epoch, SECOND));
+        image = image.applyAll(List.of(tiering("false"), tiering("true")));
+        var again = TierPointer.first(LAYOUT.partition(ID, Uuid.ZERO), 0);
+        assertEquals(ErrorCode.THROTTLING_QUOTA_EXCEEDED, commit(1, epoch, again));
+        ask(1, new AlterTierRequest().notedFolders(List.of(FIRST.folder())));
+        assertEquals(ErrorCode.NONE, commit(1, epoch, again));
     }
 
     @Test

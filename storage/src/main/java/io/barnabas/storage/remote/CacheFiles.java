@@ -1,12 +1,15 @@
 package io.barnabas.storage.remote;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.LeasedFile;
+import io.barnabas.storage.file.OpenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,12 +17,18 @@ import org.slf4j.LoggerFactory;
 final class CacheFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CacheFiles.class);
     private static final String SUFFIX = ".barnabas-part";
+    private static final int MAX_OPEN = 256;
 
     private final List<LogDirectory> directories;
+    /** Apart from those of the logs, so that unread responses keep at most half as many parts as the cache has. */
+    private final Map<LogDirectory, OpenFiles> open = new HashMap<>();
+
+    private final int maxOpen;
     private final Set<LogDirectory> prepared = new HashSet<>();
     private long count;
 
-    CacheFiles(List<LogDirectory> directories) {
+    CacheFiles(List<LogDirectory> directories, long cacheBytes) {
+        maxOpen = (int) Math.max(2, Math.min(MAX_OPEN, cacheBytes / UploadedPart.MAX_BYTES));
         this.directories = directories;
     }
 
@@ -39,7 +48,8 @@ final class CacheFiles {
         deleteLeftovers(directory);
         // Each time, because an operator may have deleted the cache.
         directory.disk().createDirectories(folder);
-        return directory.files().file(folder.resolve(count++ + SUFFIX));
+        return open.computeIfAbsent(directory, first -> new OpenFiles(first.disk(), maxOpen))
+                .file(folder.resolve(count++ + SUFFIX));
     }
 
     /** Deletes the files of an earlier process. */

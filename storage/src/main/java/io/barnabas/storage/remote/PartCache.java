@@ -33,6 +33,7 @@ public final class PartCache {
 
     private final long maxBytes;
     private final int maxDownloads;
+    private final DownloadQuota quota;
     private final CacheFiles files;
     private final Executor threads;
     private final Clock clock;
@@ -44,10 +45,17 @@ public final class PartCache {
     /** For readers that find no place in the queue. */
     private CompletableFuture<Void> nextTick = new CompletableFuture<>();
 
-    public PartCache(long maxBytes, int maxDownloads, List<LogDirectory> directories, Executor threads, Clock clock) {
+    public PartCache(
+            long maxBytes,
+            int maxDownloads,
+            DownloadQuota quota,
+            List<LogDirectory> directories,
+            Executor threads,
+            Clock clock) {
+        this.quota = quota;
         this.maxBytes = maxBytes;
         this.maxDownloads = maxDownloads;
-        this.files = new CacheFiles(directories);
+        this.files = new CacheFiles(directories, maxBytes);
         this.threads = threads;
         this.clock = clock;
     }
@@ -239,7 +247,10 @@ public final class PartCache {
         waiting.complete(null);
     }
 
-    private void startDownloads() {
+    private synchronized void startDownloads() {
+        if (quota.isExhausted()) {
+            return;
+        }
         long nowMs = clock.steadyMs();
         for (var next = wanted.next(nowMs); next != null && downloads < maxDownloads; next = wanted.next(nowMs)) {
             var victims = parts.reserve(files.areUnwelcome() ? UploadedPart.MAX_BYTES : maxBytes, nowMs);
@@ -248,7 +259,7 @@ public final class PartCache {
             }
             var part = next;
             var log = part.log;
-            part.isRunning = true;
+            wanted.start(part);
             downloads++;
             threads.execute(() -> {
                 victims.get().forEach(victim -> CacheFiles.delete(victim.file()));
@@ -274,6 +285,7 @@ public final class PartCache {
                     ofOther = other.downloaded;
                 } else {
                     entry = parts.add(want.place.folder(), part, want.place.offset(), aborted.size());
+                    quota.take(part.sizeBytes(), this::startDownloads);
                     readAhead(log, part.endOffset(), want.ahead, want.localStartOffset);
                 }
             }

@@ -31,10 +31,20 @@ class PartCacheTest {
     private final List<IOException> failures = new ArrayList<>();
     private long nowMs;
     private final PartCache cache =
-            new PartCache(CACHE_BYTES, 4, tiered.logs.directories(), downloads::add, () -> nowMs);
+            new PartCache(CACHE_BYTES, 4, new NoQuota(), tiered.logs.directories(), downloads::add, () -> nowMs);
     private UploadedLog uploaded;
 
     PartCacheTest() throws IOException {}
+
+    private static final class NoQuota implements DownloadQuota {
+        @Override
+        public boolean isExhausted() {
+            return false;
+        }
+
+        @Override
+        public void take(int bytes, Runnable resume) {}
+    }
 
     @BeforeEach
     void upload() throws IOException {
