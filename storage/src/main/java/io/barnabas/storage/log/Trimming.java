@@ -64,20 +64,22 @@ final class Trimming {
         if (count == 0) {
             return 0;
         }
-        leaveToStore(chain.all().get(count).baseOffset(), nowMs);
+        leaveToStore(count, nowMs);
         // A tiered log that is short of space deletes early, and needs the space now.
         boolean isUrgent =
                 log.tiered.isTiered() && log.context.directory().reserve().isShort();
         long deleteMs = nowMs + (isUrgent ? 0 : log.config.fileDeleteDelayMs());
         try {
             var old = chain.removeOldest(count);
+
+            startAt(Math.max(log.localStartOffset, chain.firstOffset()));
+            log.publish();
+            chain.retire(old, deleteMs);
+            // Last, so that a crash leaves no segment of a tiered log without the producers before it.
             var retired = new ArrayList<Path>();
             for (var segment : old) {
                 log.producers.retireSnapshot(segment.baseOffset()).ifPresent(retired::add);
             }
-            startAt(Math.max(log.localStartOffset, chain.firstOffset()));
-            log.publish();
-            chain.retire(old, deleteMs);
             log.context.deletes().add(log.context.directory(), retired, deleteMs);
             return old.size();
         } catch (IOException e) {
@@ -86,12 +88,18 @@ final class Trimming {
     }
 
     /** If the disk is full, the deletion goes on: a restart then only forgets what the deleted segments said. */
-    private void leaveToStore(long offset, long nowMs) throws StorageException {
+    private void leaveToStore(int count, long nowMs) throws StorageException {
+        var segments = log.chain.all();
+        long offset = segments.get(count).baseOffset();
         try {
             if (log.tiered.startOffset() < offset) {
                 // Recovery finds epochs and producers in the batches, but these will be gone.
                 log.epochs.flush();
-                ProducerRebuild.ensureSnapshot(log.producers, log.chain.all(), log.localStartOffset, offset, nowMs);
+                // After a crash, the log may begin with any of these segments.
+                for (var first : segments.subList(1, count + 1)) {
+                    ProducerRebuild.ensureSnapshot(
+                            log.producers, segments, log.localStartOffset, first.baseOffset(), nowMs);
+                }
                 log.producers.leaveToStore(offset);
             }
         } catch (IOException e) {

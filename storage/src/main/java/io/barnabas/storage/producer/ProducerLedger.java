@@ -439,6 +439,11 @@ public final class ProducerLedger {
         snapshots.tieredFile().write(encode(offset));
     }
 
+    /** Makes the snapshot at an offset durable, if there is one. */
+    public void forceSnapshot(long offset) throws IOException {
+        snapshots.force(offset);
+    }
+
     /** Takes over the producers of an upload. Precondition: {@link #truncateFullyAndStartAt} its end. */
     public void startFromStore(long offset, byte[] uploaded, long nowMs) throws IOException {
         restore(uploaded, nowMs);

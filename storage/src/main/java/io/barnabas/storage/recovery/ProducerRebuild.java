@@ -78,13 +78,13 @@ public final class ProducerRebuild {
     }
 
     /**
-     * Writes the snapshot at the base offset of a segment, if a crash has lost or damaged it. This does not change the
-     * ledger.
+     * Makes the snapshot at the base offset of a segment durable, and first writes it if a crash has lost or damaged it.
+     * This does not change the ledger.
      */
     public static void ensureSnapshot(
             ProducerLedger producers, List<Segment> segments, long logStartOffset, long offset, long nowMs)
             throws IOException {
-        if (producers.producerCount() == 0) {
+        if (producers.producerCount() == 0 || offset < logStartOffset) {
             return;
         }
         var earlier = producers.earlier(logStartOffset, offset, nowMs);
@@ -97,6 +97,7 @@ public final class ProducerRebuild {
             }
             earlier.takeSnapshot(offset, false);
         }
+        producers.forceSnapshot(offset);
     }
 
     private static void replay(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.SimulatedDisk;
@@ -64,6 +65,26 @@ class UploadedSegmentsTest {
         assertEquals(2, log.deleteSegmentsUpTo(2, NOW));
         killed();
         assertEquals(List.of(new EpochStart(1, 0), new EpochStart(2, 1), new EpochStart(3, 2)), log.epochsBelow(3));
+    }
+
+    /** Whichever segments are back, the first of them must have its snapshot. */
+    @Test
+    void theProducersOfDeletedSegmentsSurviveAPowerLossDuringTheNextDeletion() throws IOException {
+        for (int seed = 0; seed < 50; seed++) {
+            close();
+            disk = new SimulatedDisk();
+            open();
+            appendSegment(Batches.idempotent(PRODUCER, (short) 0, 0, record(NOW, "k", "v")), 1);
+            for (int i = 0; i < 4; i++) {
+                appendSegment(plain(), 1);
+            }
+            log.flush(NOW);
+            log.deleteSegmentsUpTo(1, NOW);
+            log.deleteSegmentsUpTo(4, NOW);
+            disk = disk.crash(new Random(seed * 0x9E3779B97F4A7C15L));
+            open();
+            assertEquals(1, log.activeProducers().size(), "seed " + seed);
+        }
     }
 
     /** A power loss may take snapshots away, and recovery replaces only those of the last segments. */
