@@ -81,7 +81,7 @@ final class CommittedRecords {
         }
         seen.put(partition, new Seen(leadership.epoch(), view.highWatermark()));
         // A copy that has just jumped to the log start of its source has no record that its followers could lack.
-        boolean hasJumped = leadership.mode() == WriteMode.MIRRORED && view.highWatermark() <= view.logStartOffset();
+        boolean hasJumped = leadership.mode() == WriteMode.MIRRORED && view.highWatermark() <= view.localStartOffset();
         // Nor has a restored leader at its tiered end: they would get these records from the store.
         var tier = partition.tier();
         if (!hasJumped && (tier == null || view.highWatermark() > tier.pointer().endOffset())) {

@@ -89,8 +89,11 @@ final class DeletionScenarios {
         run.load();
         run.disturb();
         var topic = run.tiered();
-        run.time.pass(run.events.between(1_000, 3_000));
         var uploaded = topic.uploaded();
+        if (run.events.chance(0.8)) {
+            run.await("the first records are uploaded", () -> uploaded.highestEnd() > 0);
+        }
+        run.time.passUpTo(2_000);
         topic.mayExpire(offset -> offset <= uploaded.highestEnd());
         run.admin.configure(topic, Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"));
         run.time.await("the pointer is gone", () -> !uploaded.pointer().exists());

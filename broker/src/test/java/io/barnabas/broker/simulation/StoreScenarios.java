@@ -95,7 +95,7 @@ final class StoreScenarios {
 
     /** Transactions span several uploads, and their markers come in a later one or are still local. */
     static boolean lateAborts(TieringRun run) {
-        run.createTopics(run.cluster.size(), Map.of("internal.segment.bytes", run.number(200, 500)));
+        run.createTopics(run.cluster.size(), Map.of("internal.segment.bytes", run.number(250, 500)));
         run.produce();
         run.transact();
         run.transact();

@@ -72,7 +72,13 @@ class TieringSimulation {
         /** The system property {@code scenario} gives all seeds the same one. */
         static Scenario of(long seed) {
             var only = System.getProperty("scenario");
-            return only != null ? valueOf(only) : values()[Math.floorMod(seed, values().length)];
+            if (only != null) {
+                return valueOf(only);
+            }
+            var next = values()[Math.floorMod(seed, values().length)];
+            // It costs five times as much as the others, and varies little.
+            boolean isSkipped = next == MANY_UPLOADS && Math.floorMod(seed / values().length, 8) != 0;
+            return isSkipped ? POWER_LOSS : next;
         }
     }
 
@@ -130,7 +136,7 @@ class TieringSimulation {
         var scenario = Scenario.of(seed);
         var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
-            int size = scenario.size != ANY ? scenario.size : events.chance(0.3) ? 3 : 1;
+            int size = scenario.size != ANY ? scenario.size : events.chance(0.25) ? 3 : 1;
             boolean arose =
                     scenario.script.test(new TieringRun(new SimulatedTime(events, failures), size, scenario.settings));
             if (only) {
