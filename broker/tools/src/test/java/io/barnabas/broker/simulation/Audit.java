@@ -21,6 +21,8 @@ import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
+import io.barnabas.storage.remote.IndexCache;
+import io.barnabas.storage.remote.UploadedLog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Compares the logs of a cluster with the {@link Ledger}. It uses none of the code that the commands compare with. */
 final class Audit {
     private static final int ALL_BYTES = 1 << 20;
+    private static final int DOWNLOAD_MS = 10_000;
 
     private final Site site;
     private final Ledger ledger;
@@ -47,13 +50,35 @@ final class Audit {
             compare(
                     where,
                     expected,
-                    records(log).tailMap(ledger.start(place), true),
+                    withUploads(place, log).tailMap(ledger.start(place), true),
                     log.config().compact());
         }
         var committed = new TreeMap<>(expected);
         committed.values().removeIf(ledger::isAborted);
         boolean isCompacted = site.leaderLog(place).orElseThrow().config().compact();
         compare("What is committed in " + place + " of " + site, committed, readCommitted(place), isCompacted);
+    }
+
+    /** The records of a replica, with those that it has left to the object store. */
+    private NavigableMap<Long, Ledger.Entry> withUploads(TopicPartition place, PartitionLog log) {
+        var records = records(log);
+        var pointer = site.cluster.newestImage().tiers().pointer(log.topicId(), place.partition());
+        var uploaded = new UploadedLog(site.store(), new IndexCache(ALL_BYTES), pointer);
+        try {
+            for (long offset = Math.max(pointer.startOffset(), log.view().logStartOffset());
+                    offset < log.view().localStartOffset(); ) {
+                var part = uploaded.partAt(offset);
+                for (var batch : new RecordBatches(uploaded.download(part))) {
+                    if (!batch.isControl()) {
+                        add(batch, records);
+                    }
+                }
+                offset = part.endOffset();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return records;
     }
 
     private void compare(
@@ -112,6 +137,8 @@ final class Audit {
         var topic = new FetchTopic().topic(place.topic()).partitions(List.of(partition));
         var request = new FetchRequest()
                 .isolationLevel((byte) 1)
+                .maxWaitMs(DOWNLOAD_MS)
+                .minBytes(1)
                 .maxBytes(ALL_BYTES)
                 .sessionEpoch(-1)
                 .topics(List.of(topic));
@@ -128,7 +155,7 @@ final class Audit {
 
     static List<RecordBatch> batches(PartitionLog log) {
         var batches = new ArrayList<RecordBatch>();
-        for (long offset = log.view().logStartOffset(); offset < log.view().logEndOffset(); ) {
+        for (long offset = log.view().localStartOffset(); offset < log.view().logEndOffset(); ) {
             var bytes = read(log, offset);
             if (!bytes.hasRemaining()) {
                 break;

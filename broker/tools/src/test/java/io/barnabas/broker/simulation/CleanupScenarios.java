@@ -148,7 +148,8 @@ final class CleanupScenarios {
         run.time.poll("the copy follows the log start", () -> beginsAt(run, place, start));
         run.cutOver();
         run.finish();
-        return Audit.batches(run.target.leaderLog(place).orElseThrow()).get(0).baseOffset() < start;
+        return Audit.batches(run.target.leaderLog(place).orElseThrow()).stream()
+                .anyMatch(batch -> batch.baseOffset() < start);
     }
 
     /** During an outage, the source deletes records that are not copied yet. */

@@ -27,6 +27,15 @@ final class MirrorRun {
     /** The highest version of Kafka 2.8. */
     private static final int FETCH_WITHOUT_TOPIC_IDS = 12;
 
+    private static final Map<String, String> TIERED = Map.of(
+            "remote.store.url", "file:/store",
+            "remote.backup.interval.ms", "-1",
+            "remote.upload.interval.ms", "200",
+            "remote.log.manager.task.interval.ms", "100",
+            "log.local.retention.ms", "100",
+            "log.initial.task.delay.ms", "0",
+            "log.retention.check.interval.ms", "300");
+
     final EventQueue events;
     final SimulatedTime time;
     final Site source;
@@ -41,11 +50,16 @@ final class MirrorRun {
     private boolean knocks;
 
     MirrorRun(SimulatedTime time, int sourceSize, int targetSize) {
+        this(time, sourceSize, targetSize, false);
+    }
+
+    /** With tiering, the copies leave the target's disks within a moment. */
+    MirrorRun(SimulatedTime time, int sourceSize, int targetSize, boolean isTiered) {
         this.time = time;
         events = time.events();
         boolean isDurable = events.chance(0.4);
         source = new Site(time, "source", sourceSize, isDurable);
-        target = new Site(time, "target", targetSize, isDurable);
+        target = new Site(time, "target", targetSize, isDurable, isTiered ? TIERED : Map.of());
         if (events.chance(0.3)) {
             source.cluster.network().limitForeignFetches(FETCH_WITHOUT_TOPIC_IDS);
         }

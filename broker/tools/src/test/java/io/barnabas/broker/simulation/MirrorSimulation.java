@@ -2,6 +2,7 @@ package io.barnabas.broker.simulation;
 
 import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 import io.barnabas.harness.RotationShare;
@@ -64,7 +65,7 @@ class MirrorSimulation {
     }
 
     /** @param arose whether the situation that the scenario is about really came about */
-    private record Outcome(Scenario scenario, boolean arose, long fingerprint) {}
+    private record Outcome(Scenario scenario, boolean arose, boolean hasUploads, long fingerprint) {}
 
     @Test
     void aMigrationLosesNothing() {
@@ -79,6 +80,15 @@ class MirrorSimulation {
         if (RotationShare.current().isEmpty()) {
             assertScenariosArise(outcomes);
         }
+    }
+
+    /** Some scenarios look for their situation on the disks, so this does not count them. */
+    @Test
+    @Tag("long")
+    void aMigrationIntoTieredTopicsLosesNothing() {
+        var uploads = new AtomicInteger();
+        Seeds.run(SeedRange.many(1, MANY / 10, FEW / 2), seed -> uploads.addAndGet(run(seed, true).hasUploads ? 1 : 0));
+        assertTrue(uploads.get() > 0, "No copy was uploaded");
     }
 
     @Test
@@ -109,21 +119,29 @@ class MirrorSimulation {
     }
 
     private static Outcome run(long seed) {
+        return run(seed, false);
+    }
+
+    private static Outcome run(long seed, boolean isTiered) {
         boolean only = Long.getLong("seed") != null;
         var scenario = Scenario.of(seed);
         var events = new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
             var time = new SimulatedTime(events, failures);
-            var run = new MirrorRun(time, size(events, scenario.sourceSize), size(events, scenario.targetSize));
+            var run =
+                    new MirrorRun(time, size(events, scenario.sourceSize), size(events, scenario.targetSize), isTiered);
             boolean arose = scenario.script.test(run);
             if (only) {
                 System.out.println(events.history());
             }
-            return new Outcome(scenario, arose, events.fingerprint());
+            boolean hasUploads = run.target.cluster.newestImage().tiers().all().anyMatch(each -> each.getValue()
+                    .hasRecords());
+            return new Outcome(scenario, arose, hasUploads, events.fingerprint());
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
                     scenario + " failed with seed " + seed + ". Run it again with: ./mvnw -pl broker/tools -am test"
-                            + " -Dtest=MirrorSimulation#aMigrationLosesNothing"
+                            + " -Dtest=MirrorSimulation#"
+                            + (isTiered ? "aMigrationIntoTieredTopicsLosesNothing" : "aMigrationLosesNothing")
                             + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=-Dseed=" + seed + "\n"
                             + events.history(),
                     e);

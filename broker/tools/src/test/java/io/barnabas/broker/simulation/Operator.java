@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
 import io.barnabas.broker.tool.mirror.check.VerifyCommand;
+import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.broker.tool.mirror.copy.MirrorStartCommand;
 import io.barnabas.broker.tool.mirror.copy.MirrorStatusCommand;
 import io.barnabas.broker.tool.mirror.copy.RecopyCommand;
@@ -86,7 +87,21 @@ final class Operator {
         var servers = source.machines().stream()
                 .map(machine -> "broker" + machine.nodeId() + ":9092")
                 .collect(Collectors.joining(","));
-        insist("start", migration -> new MirrorStartCommand(migration).run(StartOptions.of(servers), true));
+        var options = target.store() == null ? StartOptions.of(servers) : tieringAll(StartOptions.of(servers));
+        insist("start", migration -> new MirrorStartCommand(migration).run(options, true));
+    }
+
+    private static StartOptions tieringAll(StartOptions plain) {
+        return new StartOptions(
+                plain.servers(),
+                plain.secured(),
+                plain.topics(),
+                plain.rate(),
+                plain.replicas(),
+                Optional.of(CopyTiering.ALL),
+                plain.fromOffsets(),
+                plain.passwords(),
+                plain.withoutAcls());
     }
 
     void sync() {

@@ -80,8 +80,11 @@ final class Site {
         // One of two nodes cannot drop the other from the in-sync replicas, and must still end a transaction.
         settings.put("transaction.state.log.replication.factor", size == 3 ? "3" : "1");
         settings.putAll(overrides);
-        cluster =
-                new SimulatedCluster(new SimulatedNetwork(events, name), size, isDurable, Math.min(2, size), settings);
+        var network = new SimulatedNetwork(events, name);
+        if (settings.containsKey("remote.store.url")) {
+            network.reach(new SimulatedStore(events));
+        }
+        cluster = new SimulatedCluster(network, size, isDurable, Math.min(2, size), settings);
         time.drive(cluster);
     }
 
@@ -96,6 +99,11 @@ final class Site {
     /** The same cluster, through the connections of a user. */
     Site as(String name) {
         return ofUsers.computeIfAbsent(name, first -> new Site(this, name));
+    }
+
+    /** Null unless the nodes have one. */
+    SimulatedStore store() {
+        return cluster.network().store();
     }
 
     List<SimulatedMachine> machines() {
