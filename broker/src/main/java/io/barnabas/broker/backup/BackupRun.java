@@ -1,23 +1,24 @@
 package io.barnabas.broker.backup;
 
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.barnabas.broker.backup.BackupUploads.UploadRound;
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.metadata.controller.RecordBatchCodec;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.NewestBackup;
 import io.barnabas.metadata.image.TiersImage;
 import io.barnabas.metadata.image.TopicImage;
-import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterBackupRequest;
 import io.barnabas.protocol.message.AlterBackupResponse;
@@ -26,13 +27,17 @@ import io.barnabas.protocol.message.BackupStepRequest;
 import io.barnabas.protocol.tier.BackupAction;
 import io.barnabas.protocol.tier.BackupData;
 import io.barnabas.protocol.tier.BackupData.BackupPage;
+import io.barnabas.protocol.tier.BackupData.BackupTopic;
 import io.barnabas.protocol.tier.BackupName;
+import io.barnabas.protocol.tier.GroupOffsetsData;
+import io.barnabas.protocol.tier.TierCodec;
 import io.barnabas.protocol.tier.TierPointer;
 
 /**
  * Makes one backup. The order keeps a restore from skipping records: it holds the log starts, reads the offsets, uploads
  * all logs, and only then takes the pointers. So each record that a group has not read is in the backup, and so is all
- * that the group has written for the records before.
+ * that the group has written for the records before. Source connectors keep their positions in a compacted topic, so
+ * the pointers of those come first, and the other topics are uploaded once more.
  */
 final class BackupRun implements BackupTask {
     private final BackupContext context;
@@ -44,7 +49,6 @@ final class BackupRun implements BackupTask {
     // Each step hands these on to the next.
     private BackupData backup;
     private long offsetBytes;
-    private Set<Uuid> uploaded;
 
     BackupRun(BackupContext context, ClusterCalls calls, boolean withUsers) {
         this.context = context;
@@ -104,7 +108,7 @@ final class BackupRun implements BackupTask {
         // The first upload does most of the work, so that the hold is short.
         return context.threads()
                 .call(context.tiers().mark()::verify)
-                .thenCompose(layout -> upload())
+                .thenCompose(layout -> upload((image, topic) -> true))
                 .thenCompose(done -> hold())
                 .thenCompose(done -> whileHeld())
                 .whenComplete((result, failure) -> backup = null);
@@ -117,9 +121,9 @@ final class BackupRun implements BackupTask {
 
     private CompletableFuture<BackupJobResponse> whileHeld() {
         var result = readOffsets()
-                .thenCompose(done -> upload())
-                .thenCompose(done -> calls.newestImage())
-                .thenCompose(image -> ask(BackupAction.CHECK_HOLD).thenCompose(held -> store(image)));
+                .thenCompose(done -> upload((image, topic) -> true))
+                .thenCompose(first -> uploadUncompacted(first)
+                        .thenCompose(last -> ask(BackupAction.CHECK_HOLD).thenCompose(held -> store(first, last))));
         return result.handle((response, failure) -> null)
                 .thenCompose(ended -> ask(BackupAction.RELEASE))
                 .handle((released, failure) -> null)
@@ -155,9 +159,11 @@ final class BackupRun implements BackupTask {
                 })
                 .thenCompose(page -> {
                     offsetBytes += page.offsets().length;
-                    BackupStore.requireFits(offsetBytes);
                     if (page.offsets().length > 0) {
                         backup.offsetPages().add(new BackupPage().content(page.offsets()));
+                    }
+                    if (offsetBytes > BackupStore.MAX_BYTES) {
+                        throw BackupStore.tooLarge(" The offsets of the group " + largestGroup() + " take most.");
                     }
                     return page.lastGroupId() == null
                             ? CompletableFuture.completedFuture(null)
@@ -165,38 +171,72 @@ final class BackupRun implements BackupTask {
                 });
     }
 
-    /** The leaders come from the newest metadata, so each has all that was committed before. */
-    private CompletableFuture<Void> upload() {
-        step = "uploading the newest records";
-        return calls.retrying(
-                ClusterCalls.PATIENCE_MS, () -> calls.newestImage().thenCompose(image -> {
-                    var topics = SavedTopics.tiered(image).toList();
-                    var partitions = topics.stream().flatMap(topic -> topic.partitions().stream()
-                            .map(each -> new PartitionId(topic.id(), each.partition())));
-                    return calls.leaders(BackupStep.UPLOAD, image, partitions).thenAccept(responses -> {
-                        uploaded = topics.stream().map(TopicImage::id).collect(Collectors.toCollection(HashSet::new));
-                        responses.forEach(response -> response.topicsBehind().forEach(uploaded::remove));
-                    });
-                }));
+    private String largestGroup() {
+        return backup.offsetPages().stream()
+                .flatMap(page -> BackupStore.offsets(page.content()).groups().stream())
+                .max(Comparator.comparingInt(
+                        group -> TierCodec.encode(new GroupOffsetsData().groups(List.of(group))).length))
+                .orElseThrow()
+                .groupId();
     }
 
-    private CompletableFuture<BackupJobResponse> store(MetadataImage image) {
+    private CompletableFuture<UploadRound> upload(BiPredicate<MetadataImage, TopicImage> isWanted) {
+        step = "uploading the newest records";
+        return new BackupUploads(context, calls).of(isWanted);
+    }
+
+    private CompletableFuture<UploadRound> uploadUncompacted(UploadRound first) {
+        return SavedTopics.tiered(first.image()).anyMatch(topic -> isCompacted(first.image(), topic))
+                ? upload((image, topic) -> !isCompacted(image, topic) || !hasSameFolders(first.image(), image, topic))
+                : CompletableFuture.completedFuture(first);
+    }
+
+    private boolean isCompacted(MetadataImage image, TopicImage topic) {
+        return TopicConfigs.resolved(context.config(), image.configs().of(ResourceType.TOPIC, topic.name()))
+                .get("cleanup.policy")
+                .contains("compact");
+    }
+
+    private static boolean hasSameFolders(MetadataImage before, MetadataImage after, TopicImage topic) {
+        return before.topics().byId(topic.id()) != null
+                && after.tiers().of(topic.id()).entrySet().stream().allMatch(each -> each.getValue()
+                        .folder()
+                        .equals(before.tiers()
+                                .pointer(topic.id(), each.getKey())
+                                .folder()));
+    }
+
+    private BackupTopic save(TopicImage topic, UploadRound first, UploadRound last, Map<String, String> defaults) {
+        var image = last.image();
+        boolean isEarly = TiersImage.isTiered(image, topic.name())
+                && isCompacted(image, topic)
+                && hasSameFolders(first.image(), image, topic);
+        var round = isEarly ? first : last;
+        return SavedTopics.save(
+                round.image(),
+                round.image().topics().byId(topic.id()),
+                defaults,
+                round.complete().contains(topic.id()));
+    }
+
+    private CompletableFuture<BackupJobResponse> store(UploadRound first, UploadRound last) {
         step = "writing the backup";
-        obstacle(image).ifPresent(sentence -> {
+        var image = last.image();
+        obstacle(first.image()).or(() -> obstacle(image)).ifPresent(sentence -> {
             throw BackupFailures.refusal(sentence);
         });
-        if (image.tiers().all().anyMatch(each -> each.getValue().outdated())) {
+        if (Stream.concat(first.image().tiers().all(), image.tiers().all())
+                .anyMatch(each -> each.getValue().outdated())) {
             throw BackupFailures.refusal("The metadata was replaced by an older one during the backup.");
         }
         var name = new BackupName(image.tiers().storeName(), backup.timeMs());
-        var newest = new NewestBackup(name.timeMs(), name.key(), image.index(), withUsers);
+        var newest = new NewestBackup(name.timeMs(), name.key(), first.image().index(), withUsers);
         return context.threads()
                 .call(() -> {
                     var defaults = TopicConfigs.resolved(context.config(), Map.of());
                     backup.nextProducerId(image.producerIds().nextProducerId())
                             .topics(SavedTopics.of(image)
-                                    .map(topic ->
-                                            SavedTopics.save(image, topic, defaults, uploaded.contains(topic.id())))
+                                    .map(topic -> save(topic, first, last, defaults))
                                     .toList())
                             .settingPages(SavedSettings.of(image, withUsers));
                     new BackupStore(context.tier().store()).write(name, backup);
@@ -206,7 +246,19 @@ final class BackupRun implements BackupTask {
                 .thenCompose(result -> calls.controller(
                                 BackupAction.COMMIT,
                                 new AlterBackupRequest().records(RecordBatchCodec.encode(List.of(newest.toRecord()))))
-                        .thenApply(committed -> result));
+                        .thenApply(committed -> complete(result, first, last)));
+    }
+
+    /** The backup counts, so that the other topics have one. But it is no success. */
+    private static BackupJobResponse complete(BackupJobResponse result, UploadRound first, UploadRound last) {
+        var problems = Stream.concat(first.problems().stream(), last.problems().stream())
+                .distinct()
+                .toList();
+        if (!problems.isEmpty()) {
+            throw BackupFailures.refusal(
+                    "The backup " + result.backup() + " was made, but lacks records. " + String.join(" ", problems));
+        }
+        return result;
     }
 
     private BackupJobResponse result(BackupName name, MetadataImage image) {

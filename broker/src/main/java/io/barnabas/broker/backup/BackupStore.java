@@ -53,10 +53,14 @@ record BackupStore(ObjectStore store) {
 
     static void requireFits(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw BackupFailures.refusal(
-                    "The backup has more than " + new Size(MAX_BYTES)
-                            + " of topics, offsets and settings. The limit is a sixteenth of the broker's heap, and at most 256 MiB.");
+            throw tooLarge("");
         }
+    }
+
+    static RuntimeException tooLarge(String cause) {
+        return BackupFailures.refusal("The backup has more than " + new Size(MAX_BYTES)
+                + " of topics, offsets and settings. The limit is a sixteenth of the broker's heap, and at most 256 MiB."
+                + cause);
     }
 
     BackupData read(StoredBackup backup) throws IOException {

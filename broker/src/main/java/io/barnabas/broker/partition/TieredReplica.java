@@ -154,8 +154,11 @@ public final class TieredReplica {
     /** The offset up to which {@code local.retention.*} would delete segments, if all were uploaded. */
     public long localRetentionEnd(long nowMs) throws StorageException {
         var settings = settings();
-        boolean applies = !log().config().compact() && !settings.copyDisabled();
-        return log().deletableUpTo(applies, settings.localRetentionMs(), settings.localRetentionBytes(), nowMs);
+        boolean applies = !log().config().compact();
+        // As in Kafka, the total retention counts while nothing is uploaded.
+        return applies && settings.copyDisabled()
+                ? log().deletableUpTo(nowMs)
+                : log().deletableUpTo(applies, settings.localRetentionMs(), settings.localRetentionBytes(), nowMs);
     }
 
     /** Whether the disk is so full that uploaded segments go before their time. */

@@ -67,6 +67,15 @@ class TieredStorageIT {
     }
 
     @Test
+    void expiredRecordsLeaveTheDiskWhileUploadsAreDisabled() throws Exception {
+        topics.create("orders", Map.of("remote.storage.enable", "true", "remote.log.copy.disable", "true"));
+        topics.write("orders", 0, 10, 10);
+        topics.set("orders", "retention.ms", "1");
+        topics.await("orders", OffsetSpec.earliest(), 10);
+        Wait.until(() -> topics.offset("orders", OffsetSpec.maxTimestamp()) == -1);
+    }
+
+    @Test
     void abortedRecordsStayHiddenWhereverTheirMarkerIs() throws Exception {
         topics.create("payments", with(EAGER, "local.retention.ms", "-2", "internal.segment.bytes", "1024"));
         var committed = new ArrayList<String>();

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -74,7 +75,10 @@ public abstract class S3Server implements AutoCloseable {
                 program + " is not installed");
     }
 
-    void launch(ProcessBuilder command, Path directory, Callable<Boolean> isReady) throws IOException {
+    void launch(List<String> arguments, Map<String, String> environment, Path directory, Callable<Boolean> isReady)
+            throws IOException {
+        var command = new ProcessBuilder(arguments);
+        command.environment().putAll(environment);
         var log = directory.resolve("server.log");
         // The server also looks for settings in these two places.
         command.directory(directory.toFile()).environment().put("HOME", directory.toString());

@@ -35,10 +35,8 @@ public final class SeaweedFs extends S3Server {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("users.json"), USERS);
         createVolumeZero(directory);
-        var command = new ProcessBuilder(server.command());
         // When it needs more space, one volume is enough.
-        command.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1");
-        server.launch(command, directory, server::isReady);
+        server.launch(server.command(), Map.of("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1"), directory, server::isReady);
         return server;
     }
 

@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** What a restore brings back. */
 @Tag("slow")
-class BackupIT extends OnOneStore {
+class RestoreIT extends OnOneStore {
     private static final String[] WITH_ACLS = {
         "authorizer.class.name",
         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
