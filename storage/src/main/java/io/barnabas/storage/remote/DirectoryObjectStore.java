@@ -2,6 +2,7 @@ package io.barnabas.storage.remote;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -23,6 +24,8 @@ import io.barnabas.storage.file.Disk;
 public final class DirectoryObjectStore implements ObjectStore {
     /** Each attempt fails only if another caller has just removed an empty folder. */
     private static final int RENAME_ATTEMPTS = 100;
+
+    private static final int BUFFER_BYTES = 256 << 10;
 
     private final Disk disk;
     private final Path root;
@@ -299,12 +302,29 @@ public final class DirectoryObjectStore implements ObjectStore {
 
     private static void transfer(FileChannel from, long position, long bytes, WritableByteChannel to)
             throws IOException {
+        // To any channel but a file, the JDK moves 8 KiB at a time.
+        var buffer = to instanceof FileChannel ? null : ByteBuffer.allocate((int) Math.min(bytes, BUFFER_BYTES));
         for (long done = 0; done < bytes; ) {
-            long moved = from.transferTo(position + done, bytes - done, to);
+            long moved = buffer == null
+                    ? from.transferTo(position + done, bytes - done, to)
+                    : copy(
+                            from,
+                            position + done,
+                            buffer.clear().limit((int) Math.min(buffer.capacity(), bytes - done)),
+                            to);
             if (moved <= 0) {
                 throw new EOFException("The source has ended after " + done + " of " + bytes + " bytes");
             }
             done += moved;
         }
+    }
+
+    private static int copy(FileChannel from, long position, ByteBuffer buffer, WritableByteChannel to)
+            throws IOException {
+        int bytes = from.read(buffer, position);
+        for (buffer.flip(); buffer.hasRemaining(); ) {
+            to.write(buffer);
+        }
+        return bytes;
     }
 }
