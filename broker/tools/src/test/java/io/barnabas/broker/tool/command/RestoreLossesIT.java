@@ -1,0 +1,135 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.client.BackupAdmin;
+import io.barnabas.broker.client.ClientPlatform;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.tier.TieredTopics.with;
+import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
+import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
+import static io.barnabas.broker.tool.command.BackedUpCluster.numbers;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A restore that reports success has lost nothing that it has not named. */
+@Tag("long")
+class RestoreLossesIT extends OnOneStore {
+    /** A source connector writes its position to a topic, once the records before it are acknowledged. */
+    @Test
+    void thePositionOfASourceConnectorIsNotAheadOfItsRecords() throws Exception {
+        var old = start("old");
+        old.topics().create("slow", TIERED);
+        old.topics().create("orders", TIERED);
+        old.topics().create("connect-offsets", with(TIERED, "cleanup.policy", "compact", "segment.ms", "1"));
+        old.topics().write("orders", 0, 10, 10);
+        try (var first = old.topics().producer("transactional.id", "first");
+                var second = old.topics().producer("transactional.id", "second");
+                var worker = old.topics().producer()) {
+            // Each of the backup's two uploads waits for one of the transactions.
+            first.initTransactions();
+            second.initTransactions();
+            first.beginTransaction();
+            first.send(new ProducerRecord<>("slow", "first", "")).get();
+            var backup = new Running(old.node().servers(), "", "backup");
+            old.awaitUploaded("orders", 10);
+            second.beginTransaction();
+            second.send(new ProducerRecord<>("slow", "second", "")).get();
+            old.topics().write("orders", 10, 20, 10);
+            first.commitTransaction();
+            old.awaitUploaded("orders", 20);
+
+            old.topics().write("orders", 20, 30, 10);
+            // The second record rolls the segment, which is then uploaded.
+            for (long timeMs : List.of(1_000L, 2_000L)) {
+                worker.send(new ProducerRecord<>("connect-offsets", 0, timeMs, "source", "30"))
+                        .get();
+            }
+            old.awaitUploaded("connect-offsets", 1);
+            second.commitTransaction();
+            assertEquals(0, backup.answer().code(), backup.answer()::toString);
+        }
+
+        var fresh = start("new");
+        fresh.node().done("restore --yes");
+        int records = fresh.topics().keys("orders").size();
+        for (var position : fresh.topics().read("connect-offsets")) {
+            assertTrue(Integer.parseInt(position.value()) <= records, position.value() + " is after " + records);
+        }
+    }
+
+    @Test
+    void aRunningProducerLosesNothingInATopicThatIsRestoredUnderAnotherName() throws Exception {
+        var cluster = start("one");
+        cluster.topics().create("orders", TIERED);
+        try (var producer = cluster.topics().producer()) {
+            producer.send(new ProducerRecord<>("orders", "before", "")).get();
+            cluster.backUp();
+            var said = cluster.node().done("restore --topics orders --as copy --yes");
+            producer.send(new ProducerRecord<>("copy", "after", "")).get();
+            if (!said.contains("Restart the producers")) {
+                assertEquals(List.of("before", "after"), cluster.topics().keys("copy"), said);
+            }
+        }
+    }
+
+    @Test
+    void aTopicThatAClientHasCreatedAgainDoesNotHideTheDeletedOne() throws Exception {
+        var cluster = start("one");
+        cluster.topics().create("orders", TIERED);
+        cluster.topics().write("orders", 0, 10, 10);
+        var name = cluster.backUp();
+        cluster.node().done("topic delete orders");
+        // As auto.create.topics.enable does.
+        cluster.topics().create("orders", Map.of());
+        cluster.backUp();
+        cluster.node().done("topic delete orders");
+
+        assertHas(cluster.node().run("restore --topics orders --yes").toString(), name);
+    }
+
+    @Test
+    void anOlderBackupGetsNoOffsetsOfARestoreThatWasGivenUp() throws Exception {
+        var old = start("old");
+        old.topics().create("shop.orders", TIERED);
+        old.topics().write("shop.orders", 0, 10, 10);
+        var older = old.backUp();
+        old.topics().write("shop.orders", 10, 20, 10);
+        old.node().commit("shop", "shop.orders", new OffsetAndMetadata(20));
+        old.backUp();
+
+        var fresh = start("new");
+        try (var client = fresh.node().client()) {
+            var admin = new BackupAdmin(client);
+            var job = admin.restore(BackupAdmin.RestoreSelection.WHOLE_CLUSTER, ClientPlatform.SYSTEM);
+            assertEquals(List.of(), admin.plan(job, progress -> {}).problems());
+            // Its name collides, so the restore ends between the offsets and the topics.
+            fresh.topics().create("shop_orders", Map.of());
+            assertFalse(admin.run(job, progress -> {}).problems().isEmpty());
+        }
+        fresh.node().done("topic delete shop_orders");
+        fresh.node().done("restore --yes --backup " + older);
+        assertEquals(numbers(0, 10), fresh.topics().keys("shop.orders"));
+        var offset = fresh.node().committed("shop", "shop.orders");
+        assertTrue(offset == null || offset.offset() <= 10, () -> offset + " is after the end");
+    }
+
+    @Test
+    void restoredOffsetsOutliveAStartOfTheirCoordinator() throws Exception {
+        var old = start("old");
+        old.topics().create("orders", TIERED);
+        old.topics().write("orders", 0, 10, 10);
+        old.node().commit("shop", "orders", new OffsetAndMetadata(5));
+        old.backUp();
+        old.node().done("topic delete orders");
+        old.node().done("restore --topics orders --yes");
+        stop(old);
+        assertEquals(5, start("old").node().committed("shop", "orders").offset());
+    }
+}
