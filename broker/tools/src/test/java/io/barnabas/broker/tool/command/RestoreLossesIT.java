@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.command;
 
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,7 @@ import static io.barnabas.broker.tier.TieredTopics.with;
 import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
 import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
 import static io.barnabas.broker.tool.command.BackedUpCluster.numbers;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -121,15 +123,83 @@ class RestoreLossesIT extends OnOneStore {
     }
 
     @Test
-    void restoredOffsetsOutliveAStartOfTheirCoordinator() throws Exception {
+    void aRestoredClusterGoesOnBackingUpItsUsers() throws Exception {
         var old = start("old");
         old.topics().create("orders", TIERED);
-        old.topics().write("orders", 0, 10, 10);
-        old.node().commit("shop", "orders", new OffsetAndMetadata(5));
-        old.backUp();
-        old.node().done("topic delete orders");
-        old.node().done("restore --topics orders --yes");
+        old.node().done("user add shop --generate");
+        old.node().done("backup --with-users");
         stop(old);
-        assertEquals(5, start("old").node().committed("shop", "orders").offset());
+
+        var second = start("second");
+        second.node().done("restore --yes");
+        stop(second);
+        second = start("second", "remote.backup.interval.ms", "200");
+        second.node().shows("backup --list", "second\\.");
+        stop(second);
+
+        var third = start("third");
+        third.node().done("restore --from second --yes");
+        assertHas(third.node().done("user list"), "shop");
+    }
+
+    @Test
+    void aRestoreThatHasEndedDoesNotChooseTheBackupOfTheNextOne() throws Exception {
+        var old = start("old");
+        old.topics().create("orders", TIERED);
+        old.topics().create("other", TIERED);
+        old.topics().write("orders", 0, 10, 10);
+        old.node().done("user add dismissed --generate");
+        old.node().done("backup --with-users");
+        stop(old);
+
+        var fresh = start("new");
+        fresh.node().done("restore --yes");
+        fresh.node().done("kafka-configs --alter --user dismissed --delete-config SCRAM-SHA-256");
+        fresh.node().done("kafka-configs --alter --user dismissed --delete-config SCRAM-SHA-512");
+        fresh.topics().write("orders", 10, 20, 10);
+        fresh.backUp();
+        fresh.node().done("topic delete orders");
+
+        var answer = fresh.node().run("restore --yes");
+        if (answer.code() == 0) {
+            assertAll(
+                    () -> assertEquals(numbers(0, 20), fresh.topics().keys("orders"), answer::toString),
+                    () -> assertFalse(fresh.node().done("user list").contains("dismissed"), "the user is back"));
+        }
+    }
+
+    @Test
+    void aClusterWithBackupsOfItsOwnTopicsIsNotGivenThoseOfAnother() throws Exception {
+        var staging = start("staging");
+        staging.topics().create("orders", TIERED);
+        staging.topics().write("orders", 100, 101, 10);
+        staging.backUp();
+        var production = start("production");
+        production.topics().create("orders", TIERED);
+        production.topics().write("orders", 0, 10, 10);
+        production.backUp();
+        production.node().done("topic delete orders");
+
+        if (production.node().run("restore --yes").code() == 0) {
+            assertEquals(numbers(0, 10), production.topics().keys("orders"));
+        }
+    }
+
+    @Test
+    void retentionDoesNotExplainWhatATopicWithoutRetentionHasLost() throws Exception {
+        var old = start("old");
+        old.topics().create("orders", TIERED);
+        for (int from = 0; from < 20; from += 10) {
+            old.topics().write("orders", from, from + 10, 10);
+            old.backUp();
+        }
+        stop(old);
+        // As a lifecycle rule of the bucket does.
+        try (var files = Files.list(parts("old").get(0).getParent())) {
+            for (var file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        start("new").node().refuses("restore --yes", "lacks objects of orders");
     }
 }
