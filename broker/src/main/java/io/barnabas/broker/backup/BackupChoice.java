@@ -3,6 +3,7 @@ package io.barnabas.broker.backup;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -10,8 +11,10 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.backup.BackupStore.StoredBackup;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.tier.BackupData.BackupTopic;
+import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.remote.NoSuchObjectException;
 
 /** Finds the backup that a restore means. It never guesses between two clusters. Blocks. */
@@ -38,15 +41,22 @@ record BackupChoice(BackupStore store, MetadataImage image, BackupJobRequest req
                 return backup;
             }
         }
-        return only(newestOfEachCluster(named));
+        var newest = only(newestOfEachCluster(named));
+        if (request.backup().isEmpty()) {
+            refuseHiddenTopics(newest, named);
+        }
+        return newest;
     }
 
+    /** The backups of the restores that have steps left, or objects to copy. */
     private Set<String> begunKeys() {
         var names = request.newName().isEmpty() ? Set.copyOf(request.topics()) : Set.of(request.newName());
         return image.tiers().restored().entrySet().stream()
                 .filter(each -> names.isEmpty()
                         ? each.getValue().wholeCluster()
                         : names.contains(image.topics().byId(each.getKey()).name()))
+                .filter(each -> !each.getValue().finished()
+                        || image.tiers().of(each.getKey()).values().stream().anyMatch(TierPointer::isRestoring))
                 .map(each -> each.getValue().backupKey())
                 .collect(Collectors.toSet());
     }
@@ -58,22 +68,76 @@ record BackupChoice(BackupStore store, MetadataImage image, BackupJobRequest req
                 found.put(backup.name().cluster(), backup);
             }
         }
-        // The backups that a new cluster has made of itself must not hide those of the one that it replaces.
-        if (request.topics().isEmpty() && found.size() > 1) {
+        // The empty backups that a new cluster has made of itself must not hide those of the one that it replaces.
+        if (request.topics().isEmpty() && found.size() > 1 && !hasOwnRecords(newestFirst)) {
             found.remove(image.tiers().storeName());
         }
         return found.values();
     }
 
+    private boolean hasOwnRecords(List<StoredBackup> backups) throws IOException {
+        for (var backup : backups) {
+            if (backup.name().cluster().equals(image.tiers().storeName())
+                    && topicsOf(backup).stream().anyMatch(BackupChoice::hasRecords)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A client may create a deleted topic again at once, and the newest backup then has only that one. */
+    private void refuseHiddenTopics(StoredBackup newest, List<StoredBackup> newestFirst) throws IOException {
+        var wanted = Set.copyOf(request.topics());
+        var ids = new HashMap<String, Uuid>();
+        topicsOf(newest).stream()
+                .filter(topic -> wanted.isEmpty() || wanted.contains(topic.name()))
+                .forEach(topic -> ids.put(topic.name(), topic.topicId()));
+        var advice = " Choose a backup with --backup. The newest that fits is "
+                + newest.name().name() + ".";
+        var hidden = new TreeMap<String, String>();
+        for (var older : newestFirst.subList(newestFirst.indexOf(newest) + 1, newestFirst.size())) {
+            if (!older.name().cluster().equals(newest.name().cluster())) {
+                continue;
+            }
+            try {
+                for (var topic : topicsOf(older)) {
+                    var id = ids.get(topic.name());
+                    if (id != null && !id.equals(topic.topicId()) && hasRecords(topic)) {
+                        hidden.putIfAbsent(
+                                topic.name(),
+                                topic.name() + " in " + older.name().name());
+                    }
+                }
+            } catch (IOException e) {
+                // An older backup that is damaged must leave a way to the newest.
+                throw BackupFailures.refusal(
+                        "Cannot look for deleted topics in the older backups: " + BackupFailures.message(e) + advice);
+            }
+        }
+        if (!hidden.isEmpty()) {
+            throw BackupFailures.refusal(
+                    "Topics were deleted and created again, and only older backups have the deleted ones: "
+                            + Sentences.names(hidden.values()) + "." + advice);
+        }
+    }
+
+    private static boolean hasRecords(BackupTopic topic) {
+        return topic.pointers().stream().anyMatch(pointer -> pointer.startOffset() < pointer.endOffset());
+    }
+
     private boolean hasTopics(StoredBackup backup) throws IOException {
+        return request.topics().isEmpty()
+                || topicsOf(backup).stream()
+                        .map(BackupTopic::name)
+                        .collect(Collectors.toSet())
+                        .containsAll(request.topics());
+    }
+
+    private List<BackupTopic> topicsOf(StoredBackup backup) throws IOException {
         try {
-            return request.topics().isEmpty()
-                    || store.read(backup).topics().stream()
-                            .map(BackupTopic::name)
-                            .collect(Collectors.toSet())
-                            .containsAll(request.topics());
+            return store.read(backup).topics();
         } catch (NoSuchObjectException deletedMeanwhile) {
-            return false;
+            return List.of();
         }
     }
 

@@ -79,12 +79,8 @@ final class BackupSchedule {
         return turns.take(() -> {
                     // A backup by command may have had its turn before.
                     var image = context.cluster().image();
-                    boolean withUsers = image.tiers()
-                            .newestBackup()
-                            .map(NewestBackup::withUsers)
-                            .orElse(false);
                     return isDue(image)
-                            ? new BackupRun(context, calls, withUsers).run()
+                            ? new BackupRun(context, calls, withUsers(image)).run()
                             : CompletableFuture.<BackupJobResponse>completedFuture(null);
                 })
                 .handleAsync(
@@ -96,6 +92,14 @@ final class BackupSchedule {
                         },
                         context.threads())
                 .thenCompose(this::deleteOld);
+    }
+
+    /** As in the newest backup, unless a restore has brought users since. */
+    private static boolean withUsers(MetadataImage image) {
+        var newest = image.tiers().newestBackup();
+        long decidedIndex = newest.map(NewestBackup::metadataIndex).orElse(0L);
+        return newest.filter(NewestBackup::withUsers).isPresent()
+                || image.tiers().restored().values().stream().anyMatch(topic -> topic.usersIndex() >= decidedIndex);
     }
 
     private CompletableFuture<Void> deleteOld(MetadataImage image) {

@@ -26,6 +26,8 @@ public final class BackupSteps {
             case READ_OFFSETS -> new OffsetsReader(context, image).read(request.shard(), request.afterGroupId());
             case CHECK_OFFSETS -> new OffsetsWriter(context, request).check();
             case WRITE_OFFSETS -> new OffsetsWriter(context, request).write();
+            case CLEAR_OFFSETS ->
+                new OffsetsWriter(context, request).clearOthers(request.shard(), request.topicNames());
             case UPLOAD -> new LeaderSteps(context, image).upload(request.partitions());
             case RESTORE_PROGRESS ->
                 CompletableFuture.completedFuture(new LeaderSteps(context, image).progress(request.partitions()));

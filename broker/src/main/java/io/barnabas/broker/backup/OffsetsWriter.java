@@ -2,11 +2,14 @@ package io.barnabas.broker.backup;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 import io.barnabas.broker.coordinator.group.GroupShard;
@@ -21,6 +24,7 @@ import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
@@ -78,6 +82,35 @@ final class OffsetsWriter {
 
     CompletableFuture<BackupStepResponse> write() {
         return forAll(group -> group.share() ? startShareGroup(group) : commit(group));
+    }
+
+    /** Deletes the offsets of a shard in topics that do not exist yet, except for the partitions in the request. */
+    CompletableFuture<BackupStepResponse> clearOthers(int shard, List<String> topicNames) {
+        var names = Set.copyOf(topicNames);
+        var kept = new HashMap<String, Set<TopicPartition>>();
+        for (var group : groups) {
+            var partitions = kept.computeIfAbsent(group.groupId(), id -> new HashSet<>());
+            group.topics().forEach(topic -> topic.offsets()
+                    .forEach(offset -> partitions.add(new TopicPartition(topic.name(), offset.partitionId()))));
+        }
+        BiPredicate<String, TopicPartition> isLeftOver = (group, partition) -> names.contains(partition.topic())
+                && !kept.getOrDefault(group, Set.of()).contains(partition)
+                && context.cluster().image().topics().byName(partition.topic()) == null;
+        return coordinator
+                .askToWrite(
+                        shard,
+                        (state, now, pending) -> state.clearOffsets(now, isLeftOver, pending, new BackupStepResponse()),
+                        error -> new BackupStepResponse().errorCode(error.code()))
+                .thenApply(response -> {
+                    var error = ErrorCode.of(response.errorCode());
+                    if (error != ErrorCode.NONE) {
+                        throw new ApiException(
+                                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                "Cannot clear the offsets of " + GroupCoordinator.TOPIC + "-" + shard + ": "
+                                        + error.message());
+                    }
+                    return response;
+                });
     }
 
     private CompletableFuture<BackupStepResponse> forAll(Function<SavedGroup, CompletableFuture<Void>> action) {

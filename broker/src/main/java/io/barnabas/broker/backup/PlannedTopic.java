@@ -32,6 +32,10 @@ record PlannedTopic(
         return isNew() || !earlier.hasOffsets();
     }
 
+    boolean isOfFinishedWholeRestore() {
+        return !isNew() && earlier.wholeCluster() && earlier.finished();
+    }
+
     /** How many metadata records create it. */
     long recordCount() {
         return 2L + saved.partitionCount() + pointers.size() + configs.size();

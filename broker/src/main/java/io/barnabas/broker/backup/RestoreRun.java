@@ -45,6 +45,9 @@ final class RestoreRun implements BackupTask {
     private StoredBackup chosen;
     private List<PlannedTopic> topics;
     private boolean withDefaults;
+    /** False once a restore of this backup has added them, because the operator may have removed some since. */
+    private boolean withSettings;
+
     private final Set<String> problems = new LinkedHashSet<>();
     /** What is left out with consent, although the plan could not name it. */
     private final Set<String> accepted = new LinkedHashSet<>();
@@ -89,12 +92,13 @@ final class RestoreRun implements BackupTask {
                     topics = planned;
                     withDefaults = SavedTopics.of(image).count()
                             == topics.stream().filter(topic -> !topic.isNew()).count();
+                    withSettings = isWhole() && topics.stream().noneMatch(PlannedTopic::isOfFinishedWholeRestore);
                     var offsets = new RestoredOffsets(context, calls, requester, backup, topics);
                     var groups = offsets.describe(findings);
                     noteLosses(image, backup);
                     return createTopics(backup, true, findings::obstacle)
                             .thenCompose(done -> offsets.check(findings::missing))
-                            .thenCompose(done -> isWhole()
+                            .thenCompose(done -> withSettings
                                     ? settings(backup).plan(image, findings)
                                     : CompletableFuture.completedFuture(null))
                             .thenApply(done -> response()
@@ -105,19 +109,33 @@ final class RestoreRun implements BackupTask {
     }
 
     private void noteLosses(MetadataImage image, BackupData backup) {
+        boolean isOwn = chosen.name().cluster().equals(image.tiers().storeName());
+        boolean isRenamed = !request.newName().isEmpty();
         if (topics.stream().anyMatch(PlannedTopic::isNew)) {
             findings.note("Records from after " + Sentences.time(chosen.name().timeMs())
                     + " may be missing, and new records will get their offsets.");
             findings.note(
                     "Groups may read records again, and a transaction of that time may be in only some of its partitions.");
-            if (image.producerIds().nextProducerId() > 0
-                    && image.sharesProducerIdsWith(chosen.name(), backup.nextProducerId())) {
+            // A restored partition remembers its producers. One that takes it for a new partition begins with sequence
+            // number 0, and its first batches may be dropped as duplicates.
+            if (isRenamed
+                    || isOwn
+                    || (image.producerIds().nextProducerId() > 0
+                            && image.sharesProducerIdsWith(chosen.name(), backup.nextProducerId()))) {
                 findings.note(
                         "Restart the producers that are connected now before they write to a restored topic. Their ids may be in it.");
             }
         }
-        if (!isWhole() && !chosen.name().cluster().equals(image.tiers().storeName())) {
+        if (!isWhole() && !isOwn) {
             findings.note("With --topics, no ACLs, quotas, users or other configs are restored.");
+        }
+        if (isRenamed) {
+            findings.note("The ACLs of " + request.topics().get(0) + " are not copied. Only those that match the name "
+                    + request.newName() + " protect its records.");
+        }
+        if (isWhole() && !withSettings) {
+            findings.note(
+                    "An earlier restore of this backup has finished, so its ACLs, quotas, users and other configs are not added again.");
         }
     }
 
@@ -142,7 +160,7 @@ final class RestoreRun implements BackupTask {
     }
 
     private RestoredSettings settings(BackupData backup) {
-        return new RestoredSettings(context, calls, requester, isWhole() ? backup : new BackupData(), withDefaults);
+        return new RestoredSettings(context, calls, requester, withSettings ? backup : new BackupData(), withDefaults);
     }
 
     @Override
@@ -154,11 +172,13 @@ final class RestoreRun implements BackupTask {
                     var offsets = new RestoredOffsets(context, calls, requester, backup, topics);
                     List<Map.Entry<String, Supplier<CompletableFuture<?>>>> steps = List.of(
                             Map.entry("restoring configs and quotas", () -> settings.addLimits(this::leftOut)),
+                            Map.entry("restoring the offsets of the groups", offsets::clearOthers),
                             Map.entry("restoring the offsets of the groups", () -> offsets.commit(this::leftOut)),
                             Map.entry("creating the topics", () -> createTopics(backup, false, problems::add)),
                             Map.entry("restoring share groups", () -> offsets.startShareGroups(this::leftOut)),
-                            Map.entry("restoring share groups", this::noteOffsets),
-                            Map.entry("restoring ACLs and users", () -> settings.addPermissions(this::leftOut)));
+                            Map.entry("restoring share groups", () -> note(BackupAction.NOTE_OFFSETS, backup)),
+                            Map.entry("restoring ACLs and users", () -> settings.addPermissions(this::leftOut)),
+                            Map.entry("restoring ACLs and users", () -> note(BackupAction.NOTE_FINISHED, backup)));
                     // After a problem, a later step would let applications begin on what is incomplete.
                     return context.each(steps, next -> {
                         step = next.getKey();
@@ -187,11 +207,8 @@ final class RestoreRun implements BackupTask {
         }
         return context.each(portions, portion -> calls.controller(
                         BackupAction.RESTORE_TOPICS,
-                        new AlterBackupRequest()
-                                .requester(requester)
+                        requestOf(backup)
                                 .validateOnly(validateOnly)
-                                .backupKey(chosen.name().key())
-                                .wholeCluster(isWhole())
                                 .nextProducerId(backup.nextProducerId())
                                 .topics(portion.stream()
                                         .map(PlannedTopic::toRequest)
@@ -199,13 +216,21 @@ final class RestoreRun implements BackupTask {
                 .thenAccept(response -> response.refusals().forEach(refusals)));
     }
 
-    private CompletableFuture<?> noteOffsets() {
+    private AlterBackupRequest requestOf(BackupData backup) {
+        return new AlterBackupRequest()
+                .requester(requester)
+                .backupKey(chosen.name().key())
+                .wholeCluster(isWhole())
+                .withUsers(withSettings && backup.withUsers());
+    }
+
+    private CompletableFuture<?> note(BackupAction action, BackupData backup) {
         var image = context.cluster().image();
         var ids = topics.stream()
                 .flatMap(topic -> Stream.ofNullable(image.topics().byName(topic.name())))
                 .map(TopicImage::id)
                 .toList();
-        return calls.controller(BackupAction.NOTE_OFFSETS, new AlterBackupRequest().topicIds(ids));
+        return calls.controller(action, requestOf(backup).topicIds(ids));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.barnabas.broker.backup;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -33,6 +35,7 @@ final class RestoredOffsets {
     private final ClusterCalls calls;
     private final String requester;
     private final List<BackupPage> pages;
+    private final List<String> newNames;
     /** By their ids in the backup. */
     private final Map<Uuid, PlannedTopic> topics = new HashMap<>();
 
@@ -46,6 +49,10 @@ final class RestoredOffsets {
         this.calls = calls;
         this.requester = requester;
         pages = backup.offsetPages();
+        newNames = planned.stream()
+                .filter(PlannedTopic::isNew)
+                .map(PlannedTopic::name)
+                .toList();
         planned.stream()
                 .filter(topic -> topic.saved().tiered())
                 .forEach(topic -> topics.put(topic.saved().topicId(), topic));
@@ -105,6 +112,51 @@ final class RestoredOffsets {
         return hasCoordinators()
                 ? send(BackupStep.CHECK_OFFSETS, group -> true, PlannedTopic::isNew, problems)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Deletes the offsets that a restore which was given up has left for the new topics. Those that {@link #commit}
+     * replaces stay, because another run of this restore may have written them, and be about to create the topics.
+     */
+    CompletableFuture<Void> clearOthers() {
+        var offsetsTopic = context.cluster().image().topics().byName(GroupCoordinator.TOPIC);
+        if (offsetsTopic == null || newNames.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var kept = keptByShard();
+        var shards = IntStream.range(0, offsetsTopic.partitionCount()).boxed().toList();
+        return context.each(shards, shard -> {
+            var all = new GroupOffsetsData();
+            kept.getOrDefault(shard, List.of()).forEach(piece -> all.groups()
+                    .addAll(BackupStore.offsets(piece).groups()));
+            var request =
+                    new BackupStepRequest().shard(shard).topicNames(newNames).offsets(TierCodec.encode(all));
+            return calls.retrying(2 * ClusterCalls.PATIENCE_MS, () -> {
+                var image = context.cluster().image();
+                return calls.broker(coordinator(image, shard), BackupStep.CLEAR_OFFSETS, image, request);
+            });
+        });
+    }
+
+    /** Encoded and without their metadata, so that they take little heap. */
+    private Map<Integer, List<byte[]>> keptByShard() {
+        var kept = new HashMap<Integer, List<byte[]>>();
+        for (var page : pages) {
+            var pieces = new HashMap<Integer, GroupOffsetsData>();
+            for (var saved : BackupStore.offsets(page.content()).groups()) {
+                var group = fitted(saved, PlannedTopic::isNew);
+                if (!group.share() && !group.topics().isEmpty()) {
+                    group.topics().forEach(topic -> topic.offsets().forEach(offset -> offset.metadata("")));
+                    pieces.computeIfAbsent(
+                                    context.groups().partitionOf(group.groupId()), shard -> new GroupOffsetsData())
+                            .groups()
+                            .add(group);
+                }
+            }
+            pieces.forEach((shard, piece) ->
+                    kept.computeIfAbsent(shard, key -> new ArrayList<>()).add(TierCodec.encode(piece)));
+        }
+        return kept;
     }
 
     /** Precondition: the new topics do not exist yet. */

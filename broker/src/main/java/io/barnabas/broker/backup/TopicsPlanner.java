@@ -1,5 +1,6 @@
 package io.barnabas.broker.backup;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,8 @@ final class TopicsPlanner {
     private final RestoreFindings findings;
     private final Map<String, String> defaults;
     private final SortedSet<String> keptDefaults = new TreeSet<>();
+    /** For each new topic in turn, in the order of its pointers. */
+    private final List<List<SurvivingUploads>> surviving = new ArrayList<>();
 
     TopicsPlanner(
             BackupContext context,
@@ -63,7 +66,14 @@ final class TopicsPlanner {
         var portions = IntStream.iterate(0, from -> from < created.size(), from -> from + BackupContext.THREADS)
                 .mapToObj(from -> created.subList(from, Math.min(created.size(), from + BackupContext.THREADS)))
                 .toList();
-        return context.each(portions, this::inspect).thenApply(done -> topics);
+        return context.each(portions, this::inspect)
+                .thenCompose(done -> keptRecords())
+                .thenApply(kept -> {
+                    for (int i = 0; i < created.size(); i++) {
+                        adopt(created.get(i), surviving.get(i), kept);
+                    }
+                    return topics;
+                });
     }
 
     private Optional<PlannedTopic> plan(BackupTopic saved) {
@@ -71,9 +81,12 @@ final class TopicsPlanner {
         var existing = image.topics().byName(name);
         var earlier = existing == null ? null : image.tiers().restored().get(existing.id());
         if (existing != null && (earlier == null || !earlier.isFrom(backup.key(), saved.topicId()))) {
-            findings.obstacle(
-                    "The topic " + name + " exists. Stop its clients and delete it, or restore it with --topics "
-                            + saved.name() + " --as NAME.");
+            var origin = Optional.ofNullable(earlier)
+                    .flatMap(restored -> BackupName.ofKey(restored.backupKey()))
+                    .map(known -> ", restored from the backup " + known.name())
+                    .orElse("");
+            findings.obstacle("The topic " + name + " exists" + origin
+                    + ". Stop its clients and delete it, or restore it with --topics " + saved.name() + " --as NAME.");
             return Optional.empty();
         }
         var pointers = SavedTopics.pointers(backup, saved);
@@ -111,11 +124,16 @@ final class TopicsPlanner {
 
     private CompletableFuture<Void> inspect(List<PlannedTopic> topics) {
         var searches = topics.stream().map(this::search).toList();
-        return CompletableFutures.inOrder(searches).thenAccept(found -> {
-            for (int i = 0; i < topics.size(); i++) {
-                adopt(topics.get(i), found.get(i));
-            }
-        });
+        return CompletableFutures.inOrder(searches).thenAccept(surviving::addAll);
+    }
+
+    /** Comes after the search, because a running cluster deletes more with each new backup. */
+    private CompletableFuture<KeptRecords> keptRecords() {
+        return surviving.stream().flatMap(List::stream).anyMatch(each -> each.lostOffsets() > 0)
+                ? context.threads()
+                        .call(() ->
+                                KeptRecords.of(new BackupStore(context.tier().store()), backup))
+                : CompletableFuture.completedFuture(new KeptRecords(Map.of()));
     }
 
     private CompletableFuture<List<SurvivingUploads>> search(PlannedTopic topic) {
@@ -137,15 +155,22 @@ final class TopicsPlanner {
     }
 
     /** @param found in the order of the topic's pointers */
-    private void adopt(PlannedTopic topic, List<SurvivingUploads> found) {
+    private void adopt(PlannedTopic topic, List<SurvivingUploads> found, KeptRecords kept) {
+        boolean isByRetention = deletes(topic);
         var next = found.iterator();
-        topic.pointers().replaceAll((partition, saved) -> next.next().pointer());
+        for (var entry : topic.pointers().entrySet()) {
+            var left = next.next();
+            entry.setValue(left.pointer());
+            // A partition that has lost everything may as well have been deleted from the bucket by mistake.
+            isByRetention &= left.lostOffsets() == 0
+                    || (!left.isDamaged()
+                            && left.pointer().hasRecords()
+                            && kept.mayHaveDeleted(
+                                    topic.saved(),
+                                    entry.getKey(),
+                                    left.pointer().startOffset()));
+        }
         long lost = found.stream().mapToLong(SurvivingUploads::lostOffsets).sum();
-        // A partition that has lost everything may as well have been deleted from the bucket by mistake.
-        boolean isByRetention = deletes(topic)
-                && found.stream()
-                        .noneMatch(each -> each.isDamaged()
-                                || (each.lostOffsets() > 0 && !each.pointer().hasRecords()));
         if (lost > 0 && isByRetention) {
             findings.note("Since the backup, retention has removed the oldest " + Sentences.count(lost, "offset")
                     + " of " + topic.name() + ".");

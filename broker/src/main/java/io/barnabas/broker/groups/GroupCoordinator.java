@@ -272,6 +272,12 @@ public final class GroupCoordinator {
         return host.askToWrite(partitionOf(groupId), event, failure);
     }
 
+    /** {@link ShardHost#askToWrite} for one partition's shard. */
+    public <R extends Message> CompletableFuture<R> askToWrite(
+            int partition, ShardHost.Event<GroupShard> event, Function<ErrorCode, R> failure) {
+        return host.askToWrite(partition, event, failure);
+    }
+
     /** {@link ShardHost#ask} for one partition's shard. */
     public <R extends Message> CompletableFuture<R> ask(
             int partition, ShardHost.Event<GroupShard> event, Function<ErrorCode, R> failure) {

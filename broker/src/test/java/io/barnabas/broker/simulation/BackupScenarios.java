@@ -11,6 +11,7 @@ import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 import io.barnabas.protocol.tier.BackupData;
+import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.tier.TierCodec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -94,7 +95,8 @@ final class BackupScenarios {
         topic.uploaded().inherit(source.uploaded(), end);
         run.watch("plain", new PartitionHistory("restored plain", false, run::isLosing), false);
         run.load();
-        // The command is repeated, as after a kill.
+        // The command is repeated, as after a kill. It names the backup, because the restore may have ended by now.
+        request.backup(BackupName.ofKey(restored.backupKey()).orElseThrow().name());
         run.admin.job(request, () -> false);
         committer.stop();
         checkGroup(run, committedOffset, end);

@@ -6,6 +6,7 @@ import java.util.List;
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.RestoredTopic;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterBackupRequest;
@@ -67,6 +68,7 @@ final class BackupDecider {
             case RESTORE_SETTINGS ->
                 settings.restore(image, RecordBatchCodec.decode(request.records()), request.requester());
             case NOTE_OFFSETS -> noteOffsets(image, request.topicIds());
+            case NOTE_FINISHED -> noteFinished(image, request);
         };
     }
 
@@ -94,6 +96,26 @@ final class BackupDecider {
             var restored = image.tiers().restored().get(id);
             if (restored != null && !restored.hasOffsets()) {
                 records.add(restored.toRecord(id).hasOffsets(true));
+            }
+        }
+        return Decision.divisible(records, new AlterBackupResponse(), null);
+    }
+
+    /** A restore of some topics cannot finish a whole one, which has more steps. A whole one takes over their topics. */
+    private static Decision<AlterBackupResponse> noteFinished(MetadataImage image, AlterBackupRequest request) {
+        var records = new ArrayList<ApiMessage>();
+        for (var id : request.topicIds()) {
+            var restored = image.tiers().restored().get(id);
+            if (restored == null || !restored.backupKey().equals(request.backupKey())) {
+                continue;
+            }
+            if (request.wholeCluster() && !restored.wholeCluster()) {
+                records.add(restored.toRecord(id)
+                        .finished(true)
+                        .wholeCluster(true)
+                        .usersIndex(request.withUsers() ? image.index() : RestoredTopic.NO_USERS));
+            } else if (request.wholeCluster() == restored.wholeCluster() && !restored.finished()) {
+                records.add(restored.toRecord(id).finished(true));
             }
         }
         return Decision.divisible(records, new AlterBackupResponse(), null);

@@ -148,7 +148,10 @@ final class RestoredTopicsDecider {
             var pointer = TierPointer.of(source).restoredInto(layout.partition(partition, ids.get()), epoch);
             records.add(pointer.toRecord(partition));
         }
-        records.add(new RestoredTopic(backup.key(), topic.sourceTopicId(), request.wholeCluster(), false).toRecord(id));
+        long usersIndex = request.withUsers() ? image.index() : RestoredTopic.NO_USERS;
+        records.add(
+                new RestoredTopic(backup.key(), topic.sourceTopicId(), request.wholeCluster(), false, false, usersIndex)
+                        .toRecord(id));
         return records;
     }
 

@@ -137,6 +137,18 @@ class BackupDeciderTest {
     }
 
     @Test
+    void onlyAWholeRestoreOfTheSameBackupFinishesAWholeRestore() {
+        restore(restoreOf("orders", SAVED).wholeCluster(true));
+        var id = image.topics().byName("orders").id();
+        var request = new AlterBackupRequest().topicIds(List.of(id));
+        ask(1, BackupAction.NOTE_FINISHED, request.backupKey(BACKUP.key()));
+        ask(1, BackupAction.NOTE_FINISHED, request.backupKey("another").wholeCluster(true));
+        assertFalse(image.tiers().restored().get(id).finished());
+        ask(1, BackupAction.NOTE_FINISHED, request.backupKey(BACKUP.key()));
+        assertTrue(image.tiers().restored().get(id).finished());
+    }
+
+    @Test
     void aTopicThatIsRefusedChangesNothing() {
         image = Deciders.topic(image, "taken", 1, 1);
         var before = image;

@@ -10,7 +10,8 @@ public enum BackupAction {
     COMMIT,
     RESTORE_TOPICS,
     RESTORE_SETTINGS,
-    NOTE_OFFSETS;
+    NOTE_OFFSETS,
+    NOTE_FINISHED;
 
     /** A hold ends by itself after this time, so that a backup that hangs cannot stop retention. */
     public static final long HOLD_MS = 300_000;

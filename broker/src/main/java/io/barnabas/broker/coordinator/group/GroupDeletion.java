@@ -3,6 +3,7 @@ package io.barnabas.broker.coordinator.group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.DecisionBuilder;
@@ -19,6 +20,7 @@ import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.broker.coordinator.group.state.RecordWriter;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DeleteGroupsResponse.DeletableGroupResult;
@@ -125,6 +127,17 @@ final class GroupDeletion {
 
     private boolean holds(String group, String topic, int partition) {
         return store.get(group, topic, partition) != null || store.isUnstable(group, topic, partition);
+    }
+
+    void clearOffsets(BiPredicate<String, TopicPartition> matches, DecisionBuilder builder) {
+        for (String group : store.groups()) {
+            for (var partition : store.partitionsOf(group)) {
+                if (matches.test(group, partition)) {
+                    builder.record(GroupRecords.offsetGone(group, partition.topic(), partition.partition()));
+                }
+            }
+        }
+        builder.allowSplit();
     }
 
     /** Removes the offsets of a deleted topic, so that a new topic of the same name does not inherit them. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -63,6 +64,7 @@ import io.barnabas.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.barnabas.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import io.barnabas.protocol.message.SyncGroupRequest;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.wire.Message;
 
 /**
  * The groups and offsets of one partition of {@code __consumer_offsets}. Each kind of group has a {@link
@@ -408,6 +410,15 @@ public final class GroupShard implements Shard {
         var builder = new DecisionBuilder(now);
         accounts.use(request.groupId(), principal);
         offsets.restore(request, pending, builder);
+        return applied(builder);
+    }
+
+    /** Deletes the offsets that match by group id and partition, also if the group has members. */
+    public Decision clearOffsets(
+            Moment now, BiPredicate<String, TopicPartition> matches, Pending pending, Message response) {
+        var builder = new DecisionBuilder(now);
+        removals.clearOffsets(matches, builder);
+        builder.reply(pending, response);
         return applied(builder);
     }
 

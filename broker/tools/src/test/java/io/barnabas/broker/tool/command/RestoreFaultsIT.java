@@ -77,12 +77,15 @@ class RestoreFaultsIT extends OnOneStore {
         fresh.node().commit("shop", "orders", new OffsetAndMetadata(9));
         fresh.setStartOffset("queue", "orders", 9);
         stop(fresh);
-        Files.move(aside, part);
         old.topics().write("orders", 20, 30, 10);
         old.backUp();
 
         fresh = start("new");
-        assertHas(fresh.node().done("restore --yes"), name, "created earlier", "The restore is complete");
+        assertHas(fresh.node().done("restore"), name, "created earlier");
+        // The copy may now end before the next command begins, which then would take the newest backup.
+        Files.move(aside, part);
+        assertHas(fresh.node().done("restore --yes --backup " + name), "created earlier", "The restore is complete");
+        fresh.node().refuses("restore --yes", "orders exists, restored from the backup " + name);
         assertEquals(numbers(0, 20), fresh.topics().keys("orders"));
         assertEquals(9, fresh.node().committed("shop", "orders").offset());
         assertEquals(9, fresh.startOffset("queue", "orders"));

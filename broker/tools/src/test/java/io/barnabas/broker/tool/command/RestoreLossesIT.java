@@ -15,12 +15,12 @@ import static io.barnabas.broker.tier.TieredTopics.with;
 import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
 import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
 import static io.barnabas.broker.tool.command.BackedUpCluster.numbers;
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A restore that reports success has lost nothing that it has not named. */
+@Tag("slow")
 @Tag("long")
 class RestoreLossesIT extends OnOneStore {
     /** A source connector writes its position to a topic, once the records before it are acknowledged. */
@@ -67,18 +67,19 @@ class RestoreLossesIT extends OnOneStore {
     }
 
     @Test
-    void aRunningProducerLosesNothingInATopicThatIsRestoredUnderAnotherName() throws Exception {
+    void aRestoreUnderAnotherNameWarnsOfRunningProducersAndOfTheAcls() throws Exception {
         var cluster = start("one");
         cluster.topics().create("orders", TIERED);
         try (var producer = cluster.topics().producer()) {
             producer.send(new ProducerRecord<>("orders", "before", "")).get();
             cluster.backUp();
             var said = cluster.node().done("restore --topics orders --as copy --yes");
-            producer.send(new ProducerRecord<>("copy", "after", "")).get();
-            if (!said.contains("Restart the producers")) {
-                assertEquals(List.of("before", "after"), cluster.topics().keys("copy"), said);
-            }
+            assertHas(said, "Restart the producers", "The ACLs of orders are not copied");
         }
+        try (var restarted = cluster.topics().producer()) {
+            restarted.send(new ProducerRecord<>("copy", "after", "")).get();
+        }
+        assertEquals(List.of("before", "after"), cluster.topics().keys("copy"));
     }
 
     @Test
@@ -93,7 +94,9 @@ class RestoreLossesIT extends OnOneStore {
         cluster.backUp();
         cluster.node().done("topic delete orders");
 
-        assertHas(cluster.node().run("restore --topics orders --yes").toString(), name);
+        cluster.node().refuses("restore --topics orders --yes", "orders in " + name);
+        cluster.node().done("restore --topics orders --yes --backup " + name);
+        assertEquals(numbers(0, 10), cluster.topics().keys("orders"));
     }
 
     @Test
@@ -160,12 +163,9 @@ class RestoreLossesIT extends OnOneStore {
         fresh.backUp();
         fresh.node().done("topic delete orders");
 
-        var answer = fresh.node().run("restore --yes");
-        if (answer.code() == 0) {
-            assertAll(
-                    () -> assertEquals(numbers(0, 20), fresh.topics().keys("orders"), answer::toString),
-                    () -> assertFalse(fresh.node().done("user list").contains("dismissed"), "the user is back"));
-        }
+        fresh.node().refuses("restore --yes", "Several clusters");
+        assertHas(fresh.node().done("restore --from old --yes"), "are not added again");
+        assertFalse(fresh.node().done("user list").contains("dismissed"), "the user is back");
     }
 
     @Test
@@ -180,9 +180,9 @@ class RestoreLossesIT extends OnOneStore {
         production.backUp();
         production.node().done("topic delete orders");
 
-        if (production.node().run("restore --yes").code() == 0) {
-            assertEquals(numbers(0, 10), production.topics().keys("orders"));
-        }
+        production.node().refuses("restore --yes", "Several clusters");
+        production.node().done("restore --from production --yes");
+        assertEquals(numbers(0, 10), production.topics().keys("orders"));
     }
 
     @Test
