@@ -67,6 +67,11 @@ class ConfigsDeciderTest {
                         "Topic name is invalid: 'a b' contains one or more characters other than ASCII alphanumerics,"
                                 + " '.', '_' and '-'"),
                 Arguments.of(
+                        resource(2, "t", op(SET, "remote.storage.enable", "true")),
+                        ErrorCode.INVALID_CONFIG,
+                        "Tiered storage requires barnabas.version 1. Upgrade every node, then raise the level with:"
+                                + " barnabas cluster upgrade"),
+                Arguments.of(
                         resource(2, "t", op(SET, "nonsense", "1")),
                         ErrorCode.INVALID_CONFIG,
                         "Unknown topic config name: nonsense"),
