@@ -32,7 +32,7 @@ final class BackupScenarios {
                 "there is a backup",
                 () -> run.cluster.newestImage().tiers().newestBackup().isPresent());
         run.store.watch(call -> checkProtection(run, call));
-        run.topics().forEach(topic -> run.begin(new RecordDeleter(run.cluster, topic.target(), 3)));
+        run.deleteRecords(3);
         run.time.pass(TieringRun.BUSY_MS);
         run.finish();
         return run.hasDeleted();

@@ -22,6 +22,7 @@ final class ReplicaScenarios {
             run.begin(new Elector(run.cluster, topic.name(), (int) run.events.between(0, 2)));
         }
         run.plan(2, () -> run.cluster.crash(Crash.NEW_DISK, false));
+        run.deleteRecords(run.events.chance(0.25) ? 2 : 0);
         var jumps = countJumps(run);
         run.time.pass(TieringRun.BUSY_MS);
         run.finish();
@@ -90,6 +91,7 @@ final class ReplicaScenarios {
         }
         run.load();
         run.transact();
+        run.deleteRecords(run.events.chance(0.25) ? 3 : 0);
         run.disturbStore();
         run.time.passUpTo(2_000);
         run.beginLoss();
@@ -127,6 +129,7 @@ final class ReplicaScenarios {
         run.createTopics(1, Map.of("internal.segment.bytes", run.number(500, 6_000)));
         run.load();
         run.transact();
+        run.deleteRecords(run.events.chance(0.25) ? 3 : 0);
         run.disturbStore();
         boolean wasBehind = false;
         for (long times = run.events.between(2, 3); times > 0; times--) {
@@ -155,7 +158,7 @@ final class ReplicaScenarios {
         run.read();
         run.disturbStore();
         if (run.events.chance(0.5)) {
-            run.topics().forEach(topic -> run.begin(new RecordDeleter(run.cluster, topic.target(), 2)));
+            run.deleteRecords(2);
         }
         var uploaded = run.tiered().uploaded();
         run.await("there is a pointer", () -> uploaded.pointer().exists());

@@ -24,7 +24,7 @@ final class StoreScenarios {
         run.createTopics();
         run.load();
         run.disturbStore();
-        run.topics().forEach(topic -> run.begin(new RecordDeleter(run.cluster, topic.target(), 3)));
+        run.deleteRecords(3);
         var kills = new AtomicInteger();
         for (var kind :
                 List.of(CallKind.PUT, CallKind.values()[run.events.random().nextInt(4)], CallKind.DELETE)) {
@@ -194,7 +194,7 @@ final class StoreScenarios {
         boolean hasGroups = run.tiered().uploaded().chain().size() > GROUP_SIZE;
         run.cluster.crash(Crash.KILL, false);
         if (run.events.chance(0.7)) {
-            run.topics().forEach(topic -> run.begin(new RecordDeleter(run.cluster, topic.target(), 2)));
+            run.deleteRecords(2);
         }
         run.finish();
         return hasGroups;

@@ -55,7 +55,9 @@ final class TieringRun {
         this.store = store;
         this.sweepsEarly = events.chance(0.7);
         network.reach(store);
-        cluster = new SimulatedCluster(network, size, false, Math.min(2, size), withDefaults(settings));
+        // Recovery then also replays a journal, which may have records from before a start at the tiered end.
+        boolean isDurable = events.chance(0.15);
+        cluster = new SimulatedCluster(network, size, isDurable, Math.min(2, size), withDefaults(settings));
         admin = new SimulatedAdmin(time, cluster);
         cluster.whenLossIsPossible(this::beginLoss);
         store.watch(this::count);
@@ -191,6 +193,11 @@ final class TieringRun {
 
     private String nameFor(String client) {
         return client + clients.size() + " of " + cluster.network().clusterId();
+    }
+
+    /** Starts clients that delete the first records of both topics, each so often. */
+    void deleteRecords(int times) {
+        topics.forEach(topic -> begin(new RecordDeleter(cluster, topic.target(), times)));
     }
 
     void transact() {
@@ -377,10 +384,13 @@ final class TieringRun {
         if (sweepsEarly && !leftovers().isEmpty()) {
             time.pass(2 * StoreConnection.TIMEOUT_MS);
         }
-        if (sweepsEarly && !leftovers().isEmpty() && tiered().isTiered()) {
-            // What was written after an early sweep goes with the next leader epoch.
-            awaitHealth();
-            cluster.machine(tiered().leader()).restart();
+        for (var topic : topics) {
+            var folder = topic.uploaded().pointer().folder();
+            if (sweepsEarly && topic.isTiered() && leftovers().stream().anyMatch(key -> key.startsWith(folder))) {
+                // What was written after an early sweep goes with the next leader epoch.
+                awaitHealth();
+                cluster.machine(topic.leader()).restart();
+            }
         }
         try {
             await("no object is left over", () -> leftovers().isEmpty());

@@ -81,7 +81,10 @@ final class UploadedRecords {
         return highestEnd;
     }
 
-    /** The highest log start so far. Metadata from a backup may bring back the records before it. */
+    /**
+     * The highest log start that a replica may have had, also while tiering was off. It has then forgotten the earlier
+     * epochs, although metadata from a backup or a new pointer may bring their records back.
+     */
     long highestStart() {
         return highestStart;
     }
@@ -138,6 +141,7 @@ final class UploadedRecords {
                 .log(target.history() + ": revision " + next.revision() + " has the offsets from " + next.startOffset()
                         + " to " + next.endOffset() + ", last " + next.lastUpload());
         if (!next.folder().equals(pointer.folder())) {
+            highestStart = Math.max(highestStart, pointer.endOffset());
             batches.values().removeIf(batch -> batch.baseOffset >= inheritedEnd);
         } else if (pointer.hasRecords() || leastLeaderEpoch == 0) {
             // A log start above all uploads is not in the store, so lost metadata takes it along.
