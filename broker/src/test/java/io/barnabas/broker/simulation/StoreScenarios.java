@@ -26,8 +26,8 @@ final class StoreScenarios {
         run.disturbStore();
         run.deleteRecords(3);
         var kills = new AtomicInteger();
-        for (var kind :
-                List.of(CallKind.PUT, CallKind.values()[run.events.random().nextInt(4)], CallKind.DELETE)) {
+        for (var kind : List.of(
+                CallKind.PUT, List.of(CallKind.values()).get(run.events.random().nextInt(4)), CallKind.DELETE)) {
             run.time.passUpTo(TieringRun.BUSY_MS / 2);
             run.store
                     .faults()

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 import io.barnabas.harness.RotationShare;
 import io.barnabas.harness.SeedRange;
@@ -13,13 +14,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs a tiered topic beside a plain one, with a store that fails in every way. It checks what decision 52 says must hold.
  * A seed determines the scenario, its timing and its faults. The README of this module has the command for many seeds.
  */
 class TieringSimulation {
-    private static final int FEW = 2 * Scenario.values().length;
+    private static final int FEW = Scenario.values().length;
+    /** So many seeds may pass before a situation arises. */
+    private static final int TRIES = 10;
+
     private static final int MANY = 10_000;
     /** For a scenario that needs no certain size: one node, and sometimes three. */
     private static final int ANY = 0;
@@ -87,13 +92,22 @@ class TieringSimulation {
 
     @Test
     void tieringLosesNothing() {
-        assertScenariosArise(run(SeedRange.of(1, FEW)));
+        var outcomes = run(SeedRange.of(0, FEW));
+        // Each change of the broker gives a seed another run, so a single one may miss its situation.
+        for (var scenario : Long.getLong("seed") != null
+                ? List.<Scenario>of()
+                : outcomes.stream().map(Outcome::scenario).distinct().toList()) {
+            assertTrue(
+                    outcomes.stream().anyMatch(outcome -> outcome.scenario == scenario && outcome.arose)
+                            || LongStream.range(FEW, FEW + TRIES).anyMatch(seed -> run(seed, scenario).arose),
+                    scenario + " never arose");
+        }
     }
 
     @Test
     @Tag("long")
     void tieringLosesNothingWithManySeeds() {
-        var outcomes = run(SeedRange.many(FEW + 1, MANY, FEW));
+        var outcomes = run(SeedRange.many(FEW, MANY, FEW));
         // With the few new seeds of CI, a scenario may stay away by chance. The fixed seeds show that it arises.
         if (RotationShare.current().isEmpty()) {
             assertScenariosArise(outcomes);
@@ -132,8 +146,11 @@ class TieringSimulation {
     }
 
     private static Outcome run(long seed) {
+        return run(seed, Scenario.of(seed));
+    }
+
+    private static Outcome run(long seed, Scenario scenario) {
         boolean only = Long.getLong("seed") != null;
-        var scenario = Scenario.of(seed);
         var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
             int size = scenario.size != ANY ? scenario.size : events.chance(0.25) ? 3 : 1;
