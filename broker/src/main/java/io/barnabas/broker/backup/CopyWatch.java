@@ -79,7 +79,7 @@ final class CopyWatch {
         var gone = new ArrayList<String>();
         for (var planned : topics) {
             var topic = image.topics().byName(planned.name());
-            var origin = topic == null ? null : image.tiers().restored().get(topic.id());
+            var origin = topic == null ? null : image.tiers().origin(topic.id());
             if (origin == null
                     || !origin.isFrom(backup.key(), planned.saved().topicId())
                     || (planned.isNew()

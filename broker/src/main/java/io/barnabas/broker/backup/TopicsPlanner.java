@@ -79,7 +79,7 @@ final class TopicsPlanner {
     private Optional<PlannedTopic> plan(BackupTopic saved) {
         var name = request.newName().isEmpty() ? saved.name() : request.newName();
         var existing = image.topics().byName(name);
-        var earlier = existing == null ? null : image.tiers().restored().get(existing.id());
+        var earlier = existing == null ? null : image.tiers().origin(existing.id());
         if (existing != null && (earlier == null || !earlier.isFrom(backup.key(), saved.topicId()))) {
             var origin = Optional.ofNullable(earlier)
                     .flatMap(restored -> BackupName.ofKey(restored.backupKey()))

@@ -2,6 +2,7 @@ package io.barnabas.broker.tier;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -146,7 +147,11 @@ public final class ClusterMark {
             super(
                     "This is not the cluster's store, because it has no object " + layout.mark()
                             + ". That was created in " + firstUrl
-                            + ". All brokers need the same bucket and prefix, or one shared directory",
+                            + ". All brokers need the same bucket and prefix, or one shared directory"
+                            + (firstUrl.matches("(?i)file:[^/].*")
+                                    ? ". A relative path depends on the working directory, now "
+                                            + Path.of("").toAbsolutePath()
+                                    : ""),
                     cause);
         }
     }

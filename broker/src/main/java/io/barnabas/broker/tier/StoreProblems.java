@@ -81,7 +81,9 @@ public final class StoreProblems {
             LOG.debug("{} of {} begins again: {}", work, subject, failure.getMessage());
         } else {
             boolean isExpected = failure instanceof IOException;
-            var reason = isExpected ? Objects.toString(failure.getMessage(), failure.toString()) : failure.toString();
+            var reason = isExpected
+                    ? Objects.toString(failure.getMessage(), failure.toString()).replaceFirst("\\.$", "")
+                    : failure.toString();
             var problem = new StoreProblem(work, key.subject, reason, clock.steadyMs());
             synchronized (this) {
                 problems.put(key, problem);

@@ -88,7 +88,7 @@ final class BackupScenarios {
         run.await("all nodes serve clients", run::areAllServing);
         run.disturb();
         run.admin.job(request, () -> run.cluster.has("tiered") && run.cluster.has("plain"));
-        var restored = run.cluster.newestImage().tiers().restored().get(run.cluster.topicId("tiered"));
+        var restored = run.cluster.newestImage().tiers().origin(run.cluster.topicId("tiered"));
         long end = pointerIn(run.store, restored.backupKey()).endOffset();
         assertTrue(end >= acknowledgedEnd, "The backup ends at " + end + ", and not at " + acknowledgedEnd);
         var topic = run.watch("tiered", source.history().restoredUpTo(end, run::isLosing), false);

@@ -93,7 +93,7 @@ final class BackupDecider {
     private static Decision<AlterBackupResponse> noteOffsets(MetadataImage image, List<Uuid> topicIds) {
         var records = new ArrayList<ApiMessage>();
         for (var id : topicIds) {
-            var restored = image.tiers().restored().get(id);
+            var restored = image.tiers().origin(id);
             if (restored != null && !restored.hasOffsets()) {
                 records.add(restored.toRecord(id).hasOffsets(true));
             }
@@ -105,7 +105,7 @@ final class BackupDecider {
     private static Decision<AlterBackupResponse> noteFinished(MetadataImage image, AlterBackupRequest request) {
         var records = new ArrayList<ApiMessage>();
         for (var id : request.topicIds()) {
-            var restored = image.tiers().restored().get(id);
+            var restored = image.tiers().origin(id);
             if (restored == null || !restored.backupKey().equals(request.backupKey())) {
                 continue;
             }

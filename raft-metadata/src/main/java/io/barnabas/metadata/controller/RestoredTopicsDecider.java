@@ -98,7 +98,7 @@ final class RestoredTopicsDecider {
 
     private static boolean isRestored(MetadataImage image, AlterBackupRequest request, TopicToRestore topic) {
         var existing = image.topics().byName(topic.name());
-        var origin = existing == null ? null : image.tiers().restored().get(existing.id());
+        var origin = existing == null ? null : image.tiers().origin(existing.id());
         return origin != null && origin.isFrom(request.backupKey(), topic.sourceTopicId());
     }
 

@@ -51,7 +51,7 @@ final class TierDecider {
             errors.add(error.code());
         }
         request.notedFolders().stream()
-                .filter(image.tiers().retired()::contains)
+                .filter(image.tiers()::isRetired)
                 .forEach(folder ->
                         records.add(new RetiredFolderRecord().folder(folder).removed(true)));
         return Decision.divisible(records, new AlterTierResponse().pointerErrors(errors), null);
@@ -126,7 +126,7 @@ final class TierDecider {
         if (holdsStarts && before.exists() && !before.outdated() && after.startOffset() > before.startOffset()) {
             return ErrorCode.OFFSET_NOT_AVAILABLE;
         }
-        if (!before.exists() && image.tiers().retired().size() >= MAX_RETIRED) {
+        if (!before.exists() && image.tiers().retiredCount() >= MAX_RETIRED) {
             return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
         }
         records.add(record);

@@ -73,6 +73,19 @@ public record TiersImage(
         return of(topicId).getOrDefault(partition, TierPointer.NONE);
     }
 
+    public boolean isRetired(String folder) {
+        return retired.contains(folder);
+    }
+
+    public int retiredCount() {
+        return retired.size();
+    }
+
+    /** Null unless the topic came from a backup. */
+    public RestoredTopic origin(Uuid topicId) {
+        return restored.get(topicId);
+    }
+
     /** The pointers of a topic, by partition. */
     public TreePMap<Integer, TierPointer> of(Uuid topicId) {
         return pointers.getOrDefault(topicId, TreePMap.empty());

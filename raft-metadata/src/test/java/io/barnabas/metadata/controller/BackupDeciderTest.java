@@ -143,9 +143,9 @@ class BackupDeciderTest {
         var request = new AlterBackupRequest().topicIds(List.of(id));
         ask(1, BackupAction.NOTE_FINISHED, request.backupKey(BACKUP.key()));
         ask(1, BackupAction.NOTE_FINISHED, request.backupKey("another").wholeCluster(true));
-        assertFalse(image.tiers().restored().get(id).finished());
+        assertFalse(image.tiers().origin(id).finished());
         ask(1, BackupAction.NOTE_FINISHED, request.backupKey(BACKUP.key()));
-        assertTrue(image.tiers().restored().get(id).finished());
+        assertTrue(image.tiers().origin(id).finished());
     }
 
     @Test

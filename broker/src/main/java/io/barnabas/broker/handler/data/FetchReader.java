@@ -251,7 +251,7 @@ final class FetchReader {
             var data = data(target, read.view())
                     .records(RecordBytes.EMPTY)
                     .abortedTransactions(isolation == ReadIsolation.COMMITTED ? List.of() : null);
-            return new FetchedPartition(target, partition, data, end(read.view(), isolation), endedDownloads);
+            return FetchedPartition.downloading(target, partition, data, endedDownloads);
         }
         if (read.error() != ErrorCode.NONE) {
             return failed(target, partition, read.error());

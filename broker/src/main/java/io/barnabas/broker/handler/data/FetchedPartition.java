@@ -11,20 +11,25 @@ import io.barnabas.storage.log.ReadIsolation;
  * The result of reading one partition.
  *
  * @param partition null if this broker does not have it
- * @param seenEndOffset the end of what the client could read at that time; -1 if the read failed
- * @param seenDownloads if the records are being downloaded: how many downloads of the partition had ended; otherwise -1
+ * @param seenEndOffset the end of what the client could read at that time; -1 if the read failed, and less while the
+ *     records are being downloaded. A field for that case would cost each partition of each fetch 8 bytes
  */
-record FetchedPartition(
-        FetchTarget target, Partition partition, PartitionData data, long seenEndOffset, int seenDownloads) {
-    FetchedPartition(FetchTarget target, Partition partition, PartitionData data, long seenEndOffset) {
-        this(target, partition, data, seenEndOffset, -1);
+record FetchedPartition(FetchTarget target, Partition partition, PartitionData data, long seenEndOffset) {
+    /** @param endedDownloads of the partition, before the read */
+    static FetchedPartition downloading(
+            FetchTarget target, Partition partition, PartitionData data, int endedDownloads) {
+        return new FetchedPartition(target, partition, data, afterDownloads(endedDownloads));
+    }
+
+    private static long afterDownloads(int count) {
+        return -2 - Integer.toUnsignedLong(count);
     }
 
     /** Whether a read would find more now. */
     boolean isOutdated(ReadIsolation isolation) {
-        if (seenDownloads != -1) {
+        if (seenEndOffset < -1) {
             var tier = partition.tier();
-            return tier == null || tier.endedDownloads() != seenDownloads;
+            return tier == null || afterDownloads(tier.endedDownloads()) != seenEndOffset;
         }
         return FetchReader.end(partition.log().view(), isolation) != seenEndOffset;
     }
