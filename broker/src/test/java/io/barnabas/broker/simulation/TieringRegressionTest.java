@@ -109,6 +109,7 @@ class TieringRegressionTest {
     }
 
     private static void elect(TieringRun run, WatchedTopic topic, int preferred) {
+        run.await("the preferred replica is in sync", () -> topic.image().isr().contains(preferred));
         run.begin(new Elector(run.cluster, topic.name(), 1));
         run.await("the preferred replica leads", () -> topic.leader() == preferred && topic.leadsWith(view -> true));
     }
