@@ -40,8 +40,8 @@ final class UploadSweeper {
     private SweepMark planned;
     /** The log start of the last mark. */
     private long markedStart = -1;
-    /** Uploads that an earlier leader or a failure has left go once the tiered end has passed this. */
-    private long leftoversFrom;
+    /** Uploads that an earlier leader or a failure has left go once the tiered end has passed this. −1 at first. */
+    private long leftoversFrom = -1;
 
     /** @param backedUpIndex the index of the metadata up to which no backup needs older pointers */
     UploadSweeper(TierContext context, LeaderPointer pointer, Uploader uploader, LongSupplier backedUpIndex) {
@@ -49,7 +49,6 @@ final class UploadSweeper {
         this.pointer = pointer;
         this.uploader = uploader;
         this.backedUpIndex = backedUpIndex;
-        this.leftoversFrom = pointer.get().endOffset();
     }
 
     Garbage garbage() {
@@ -71,6 +70,8 @@ final class UploadSweeper {
         // In this order: a settled upload is in the pointer, and the pointer in the metadata.
         long openSequence = uploader.openSequence();
         var now = pointer.get();
+        // Not from the pointer with which the leadership began, which may have been outdated.
+        leftoversFrom = leftoversFrom < 0 ? now.endOffset() : leftoversFrom;
         boolean passesLeftovers = now.endOffset() > leftoversFrom;
         if (planned == null
                 && (now.startOffset() != markedStart || passesLeftovers)
