@@ -116,7 +116,7 @@ class TieringSimulation {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        SeedRange.of(Scenario.NEW_REPLICAS.ordinal(), 1).stream()
+        SeedRange.of(List.of(Scenario.values()).indexOf(Scenario.NEW_REPLICAS), 1).stream()
                 .forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
     }
 
