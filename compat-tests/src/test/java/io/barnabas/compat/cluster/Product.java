@@ -156,8 +156,10 @@ public enum Product {
         return List.of("-Xmx512m");
     }
 
+    /** As in the distribution, the AWS SDK is not on the class path, where each jar takes a file descriptor. */
     boolean needs(String jar) {
-        return !jar.contains("org" + File.separator + "apache" + File.separator + "kafka");
+        return !jar.replace(File.separatorChar, '/')
+                .matches(".*(org/apache/kafka|/awssdk/|/httpcomponents/(client5|core5)/|/reactivestreams/).*");
     }
 
     /** Broker properties that every test needs. */
