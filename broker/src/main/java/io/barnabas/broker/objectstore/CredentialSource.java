@@ -41,7 +41,7 @@ public sealed interface CredentialSource {
     /** A profile in {@code ~/.aws}. */
     record NamedProfile(String name) implements CredentialSource {}
 
-    /** @param tokenService empty for Amazon's in the region of the bucket */
+    /** An empty {@code tokenService} means Amazon's in the region of the bucket. */
     record WebIdentity(String role, Path tokenFile, String sessionName, Optional<URI> tokenService)
             implements CredentialSource {}
 
@@ -51,7 +51,7 @@ public sealed interface CredentialSource {
     /** The metadata service of EC2. */
     record InstanceRole() implements CredentialSource {}
 
-    /** @throws ConfigException if no source is named, or the named one lacks something. It quotes no value */
+    /** Throws a {@link ConfigException}, which quotes no value, if no source is named or it lacks something. */
     static CredentialSource of(BrokerConfig config, Map<String, String> environment) {
         var choices = "keys, environment, profile, profile:NAME, web-identity, container or instance";
         var accessKey = StoreKeys.read(config, ACCESS_KEY);

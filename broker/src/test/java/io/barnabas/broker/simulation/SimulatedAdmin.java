@@ -21,6 +21,7 @@ import io.barnabas.protocol.message.DeleteRecordsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
 import io.barnabas.protocol.message.ProduceResponse;
+import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.tier.BackupPhase;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -121,7 +122,7 @@ final class SimulatedAdmin {
                 if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
                     return false;
                 }
-                var phase = BackupPhase.values()[response.phase()];
+                var phase = EnumCodes.decode(BackupPhase.values(), response.phase());
                 if (phase == BackupPhase.DONE) {
                     return response.problems().isEmpty() && results.add(response);
                 }

@@ -38,7 +38,7 @@ public final class TierCodec {
         return decode(name, bytes, Long.MAX_VALUE, read);
     }
 
-    /** @param maxHeapBytes a message that would take more counts as damaged */
+    /** A message that would take more than {@code maxHeapBytes} counts as damaged. */
     public static <M> M decode(String name, byte[] bytes, long maxHeapBytes, BiFunction<WireReader, Short, M> read)
             throws IOException {
         var buffer = ByteBuffer.wrap(bytes);
