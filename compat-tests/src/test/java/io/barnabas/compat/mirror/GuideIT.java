@@ -1,5 +1,10 @@
 package io.barnabas.compat.mirror;
 
+import java.util.HashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.streams.StreamsConfig;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,7 +127,10 @@ class GuideIT {
 
     private void theApplicationsRunAtTheSource() throws Exception {
         writer = keep(new OrderWriter(kafka.login(SHOP), source.ends(TOPIC), RECORDS));
-        counter = keep(new OrderCounter(kafka.login(SHOP), home.resolve("state-at-source")));
+        // As the guide advises. Otherwise Streams may delete records while the copy waits for a dead node.
+        var withoutPurges = kafka.login(SHOP);
+        withoutPurges.put(StreamsConfig.REPARTITION_PURGE_INTERVAL_MS_CONFIG, Long.MAX_VALUE);
+        counter = keep(new OrderCounter(withoutPurges, home.resolve("state-at-source")));
         live.start(source);
         late.start(source, "-c", Long.toString(RECORDS / 2));
         writer.awaitAcknowledged(RECORDS);
@@ -144,6 +152,7 @@ class GuideIT {
         guide.run("mirror sync --watch");
         awaitProgress(source);
         awaitCopy();
+        purgeWhatIsCopied();
         // The first sync skips group offsets that are ahead of the copy, and verify would report them as missing.
         await("the watch copies the offsets of the late group", () -> source.committed(late.name())
                 .equals(target.committed(late.name())));
@@ -157,6 +166,24 @@ class GuideIT {
             await("all replicas are in sync", () -> cluster.cluster()
                     .isInSync(cluster.side().admin()));
         }
+    }
+
+    /** Deletes the processed records of the repartition topic as Streams would, but only those that the copy has. */
+    private void purgeWhatIsCopied() throws Exception {
+        var purges = new HashMap<TopicPartition, RecordsToDelete>();
+        for (var position : source.committed(OrderCounter.ID).entrySet()) {
+            var place = position.getKey();
+            if (place.topic().endsWith("-repartition")) {
+                long processed = position.getValue().offset();
+                await(place + " is copied", () -> target.ends(place.topic()).get(place.partition()) >= processed);
+                purges.put(place, RecordsToDelete.beforeOffset(processed));
+            }
+        }
+        assertFalse(purges.isEmpty());
+        await("the source purges", () -> {
+            source.admin().deleteRecords(purges).all().get();
+            return true;
+        });
     }
 
     private static int leader(Side side) throws Exception {
