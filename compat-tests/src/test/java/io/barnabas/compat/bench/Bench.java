@@ -38,6 +38,9 @@ public final class Bench {
     private final List<String> wanted;
     private final Product baseline =
             System.getProperty("barnabas.other.home") == null ? Product.APACHE_KAFKA : Product.OTHER_BUILD;
+    /** Not null while the measurements only tell their names. */
+    private List<String> offered;
+
     private final Figures figures = new Figures(baseline);
     private final Path home = Files.createTempDirectory("bench");
 
@@ -68,6 +71,11 @@ public final class Bench {
         }
         QUIET.setLevel(Level.SEVERE);
         var bench = new Bench(rounds, scale, wanted);
+        var unknown = bench.unknownNames();
+        if (!unknown.isEmpty()) {
+            bench.deleteHome();
+            throw new IllegalArgumentException("No measurement begins with " + unknown + ". See bin/bench help.");
+        }
         try {
             bench.run();
         } catch (Exception | Error e) {
@@ -83,6 +91,20 @@ public final class Bench {
         if (load > BUSY_LOAD) {
             System.out.println("This machine is busy (load " + load + "): trust CPU figures, not rates or latencies.");
         }
+        report(measure());
+    }
+
+    private List<String> unknownNames() throws Exception {
+        var names = new ArrayList<String>();
+        offered = names;
+        var unused = measure();
+        offered = null;
+        return wanted.stream()
+                .filter(prefix -> names.stream().noneMatch(name -> selects(prefix, name)))
+                .toList();
+    }
+
+    private List<Figures> measure() throws Exception {
         var loads = loads().stream().filter(one -> isWanted(one.name())).toList();
         var joins = Stream.of(new GroupJoin("classic"), new GroupJoin("consumer"), new ShareFirstRecord())
                 .filter(one -> isWanted(one.name()))
@@ -113,8 +135,11 @@ public final class Bench {
         fresh("catch-up", (product, folder, into) -> CatchUp.coldData(product, folder, into, warmUp), 0);
         int limitMib = scale < 1 ? QUICK_MEMORY_LIMIT_MIB : MEMORY_LIMIT_MIB;
         fresh("backlog", (product, folder, into) -> Backlog.run(product, folder, into, warmUp, limitMib), 0);
+        return List.of(figures, ofAcls, ofAgent, ofBacklogs);
+    }
+
+    private static void report(List<Figures> all) throws IOException {
         System.out.println();
-        var all = List.of(figures, ofAcls, ofAgent, ofBacklogs);
         all.stream().filter(some -> !some.isEmpty()).forEach(some -> System.out.print(some.table()));
         var json = new ObjectMapper().createObjectNode();
         all.forEach(some -> json.setAll(some.json()));
@@ -125,6 +150,10 @@ public final class Bench {
     }
 
     private boolean isWanted(String name) {
+        if (offered != null) {
+            offered.add(name);
+            return false;
+        }
         return wanted.isEmpty() || wanted.stream().anyMatch(prefix -> selects(prefix, name));
     }
 

@@ -1,5 +1,6 @@
 package io.barnabas.compat.bench;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -68,6 +69,14 @@ class BenchCountsTest {
                 kafka_network_requestmetrics_errors_total{request="Produce",error="NONE"} 5
                 """;
         assertEquals(35, ServedRequests.inPage(page));
+    }
+
+    @Test
+    void anUnknownNameIsRefusedBeforeAnythingIsMeasured() {
+        var refusal = assertThrows(
+                IllegalArgumentException.class,
+                () -> Bench.main("tiering", "agent-produce", "mirror-memory", "cluster-latency", "fetsch", "latency"));
+        assertEquals("No measurement begins with [fetsch]. See bin/bench help.", refusal.getMessage());
     }
 
     @Test
