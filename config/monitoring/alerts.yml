@@ -164,7 +164,8 @@ groups:
           description: "The store or the quota for uploads is too slow, a transaction is open, or the topic sets remote.copy.lag.*."
 
       - alert: BackupIsOld
-        expr: time() - max by (job) (barnabas_tier_backup_timestamp_seconds) > 2 * 3600 # adjust
+        # A clock that has jumped may leave the time of the backups in the future.
+        expr: abs(time() - max by (job) (barnabas_tier_backup_timestamp_seconds)) > 2 * 3600 # adjust
         for: 10m
         labels: {severity: warning}
         annotations:

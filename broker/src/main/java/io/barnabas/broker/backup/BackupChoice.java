@@ -117,7 +117,7 @@ record BackupChoice(BackupStore store, MetadataImage image, BackupJobRequest req
         if (!hidden.isEmpty()) {
             throw BackupFailures.refusal(
                     "Topics were deleted and created again, and only older backups have the deleted ones: "
-                            + Sentences.names(hidden.values()) + "." + advice);
+                            + BackupPhrases.names(hidden.values()) + "." + advice);
         }
     }
 
@@ -145,16 +145,16 @@ record BackupChoice(BackupStore store, MetadataImage image, BackupJobRequest req
         if (candidates.isEmpty()) {
             throw BackupFailures.refusal(
                     "No backup has " + (request.topics().size() == 1 ? "the topic " : "all of the topics ")
-                            + Sentences.names(request.topics()) + ".");
+                            + BackupPhrases.names(request.topics()) + ".");
         }
         if (candidates.size() > 1) {
             var clusters = candidates.stream()
                     .map(each -> each.name().cluster() + " ("
                             + (each.name().cluster().equals(image.tiers().storeName()) ? "this one, " : "")
-                            + Sentences.time(each.name().timeMs()) + ")")
+                            + BackupPhrases.time(each.name().timeMs()) + ")")
                     .toList();
-            throw BackupFailures.refusal(
-                    "Several clusters have such a backup. Choose one with --from: " + Sentences.names(clusters) + ".");
+            throw BackupFailures.refusal("Several clusters have such a backup. Choose one with --from: "
+                    + BackupPhrases.names(clusters) + ".");
         }
         return candidates.iterator().next();
     }

@@ -15,7 +15,7 @@ final class BackupJob {
 
     private final BackupContext context;
     private final BackupTask task;
-    private final Turns turns;
+    private final SerialJobs turns;
     private final String requester;
 
     private volatile long askedMs;
@@ -26,7 +26,7 @@ final class BackupJob {
     /** Null until the plan is confirmed. */
     private CompletableFuture<BackupJobResponse> result;
 
-    BackupJob(BackupContext context, BackupTask task, Turns turns, String requester) {
+    BackupJob(BackupContext context, BackupTask task, SerialJobs turns, String requester) {
         this.context = context;
         this.task = task;
         this.turns = turns;
@@ -73,7 +73,7 @@ final class BackupJob {
 
     private static BackupJobResponse in(BackupPhase phase, BackupJobResponse response) {
         return response.phase(EnumCodes.encode(phase))
-                .notes(Sentences.shortened(response.notes()))
-                .problems(Sentences.shortened(response.problems()));
+                .notes(BackupPhrases.shortened(response.notes()))
+                .problems(BackupPhrases.shortened(response.problems()));
     }
 }

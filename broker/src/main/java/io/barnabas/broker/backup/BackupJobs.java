@@ -17,16 +17,16 @@ public final class BackupJobs {
 
     private final BackupContext context;
     private final ClusterCalls calls;
-    private final Turns backups;
-    private final Turns restores;
+    private final SerialJobs backups;
+    private final SerialJobs restores;
     /** The one that was asked for longest ago comes first. */
     private final Map<Uuid, BackupJob> jobs = new LinkedHashMap<>(MAX_JOBS, 1, true);
 
-    BackupJobs(BackupContext context, ClusterCalls calls, Turns backups) {
+    BackupJobs(BackupContext context, ClusterCalls calls, SerialJobs backups) {
         this.context = context;
         this.calls = calls;
         this.backups = backups;
-        restores = new Turns(context.threads());
+        restores = new SerialJobs(context.threads());
     }
 
     public CompletableFuture<BackupJobResponse> answer(BackupJobRequest request, String requester) {

@@ -16,7 +16,7 @@ public final class BackupManager implements AutoCloseable {
         this.context = context;
         steps = new BackupSteps(context);
         var calls = new ClusterCalls(context, steps);
-        var backups = new Turns(context.threads());
+        var backups = new SerialJobs(context.threads());
         jobs = new BackupJobs(context, calls, backups);
         schedule = new BackupSchedule(context, calls, backups);
     }

@@ -72,13 +72,14 @@ final class BackupRun implements BackupTask {
                     .filter(name -> !TiersImage.isTiered(image, name))
                     .toList();
             plan.notes()
-                    .add("Backs up " + Sentences.count(SavedTopics.tiered(image).count(), "tiered topic")
+                    .add("Backs up "
+                            + BackupPhrases.count(SavedTopics.tiered(image).count(), "tiered topic")
                             + ", the offsets of all groups, configs, ACLs"
                             + (withUsers ? ", quotas and users." : " and quotas."));
             if (!local.isEmpty()) {
                 plan.notes()
                         .add("Without their records, because they lack " + TiersImage.ENABLE_KEY + "=true: "
-                                + Sentences.names(local) + ".");
+                                + BackupPhrases.names(local) + ".");
             }
             if (!withUsers && !image.scram().isEmpty()) {
                 plan.notes()
@@ -99,7 +100,7 @@ final class BackupRun implements BackupTask {
         return restoring.isEmpty()
                 ? Optional.empty()
                 : Optional.of("No backup is possible until a restore has copied the objects of "
-                        + Sentences.names(restoring) + ".");
+                        + BackupPhrases.names(restoring) + ".");
     }
 
     @Override

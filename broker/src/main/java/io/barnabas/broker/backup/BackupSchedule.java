@@ -23,7 +23,7 @@ final class BackupSchedule {
 
     private final BackupContext context;
     private final ClusterCalls calls;
-    private final Turns turns;
+    private final SerialJobs turns;
     private final long intervalMs;
 
     private long notBeforeMs = Long.MIN_VALUE;
@@ -31,7 +31,7 @@ final class BackupSchedule {
     /** The newest backup when old ones were last deleted. */
     private String keptKey = "";
 
-    BackupSchedule(BackupContext context, ClusterCalls calls, Turns turns) {
+    BackupSchedule(BackupContext context, ClusterCalls calls, SerialJobs turns) {
         this.context = context;
         this.calls = calls;
         this.turns = turns;

@@ -52,7 +52,7 @@ record BackupUploads(BackupContext context, ClusterCalls calls) {
         return calls.leaders(BackupStep.UPLOAD, image, partitions.stream()).thenCompose(responses -> {
             var problems = new ArrayList<String>();
             if (!leaderless.isEmpty()) {
-                problems.add("There is no leader of " + Sentences.names(leaderless) + ".");
+                problems.add("There is no leader of " + BackupPhrases.names(leaderless) + ".");
             }
             for (var response : responses) {
                 response.topicsBehind().forEach(complete::remove);

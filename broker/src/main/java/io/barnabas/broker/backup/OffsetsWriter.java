@@ -115,7 +115,7 @@ final class OffsetsWriter {
 
     private CompletableFuture<BackupStepResponse> forAll(Function<SavedGroup, CompletableFuture<Void>> action) {
         return CompletableFutures.allOf(groups.stream().map(action).toList())
-                .thenApply(done -> new BackupStepResponse().problems(Sentences.shortened(problems)));
+                .thenApply(done -> new BackupStepResponse().problems(BackupPhrases.shortened(problems)));
     }
 
     /** The offsets have no leader epoch and no topic id, because the topics will have new ones. */

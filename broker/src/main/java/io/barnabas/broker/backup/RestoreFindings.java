@@ -24,7 +24,7 @@ final class RestoreFindings {
     /** Adds a note with names in it, if there are any. */
     void note(String before, Collection<String> names, String after) {
         if (!names.isEmpty()) {
-            note(before + Sentences.names(names) + after);
+            note(before + BackupPhrases.names(names) + after);
         }
     }
 

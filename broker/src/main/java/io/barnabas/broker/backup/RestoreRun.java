@@ -95,7 +95,7 @@ final class RestoreRun implements BackupTask {
                     withSettings = isWhole() && topics.stream().noneMatch(PlannedTopic::isOfFinishedWholeRestore);
                     var offsets = new RestoredOffsets(context, calls, requester, backup, topics);
                     var groups = offsets.describe(findings);
-                    noteLosses(image, backup);
+                    noteLosses(image);
                     return createTopics(backup, true, findings::obstacle)
                             .thenCompose(done -> offsets.check(findings::missing))
                             .thenCompose(done -> withSettings
@@ -108,23 +108,15 @@ final class RestoreRun implements BackupTask {
                 });
     }
 
-    private void noteLosses(MetadataImage image, BackupData backup) {
+    private void noteLosses(MetadataImage image) {
         boolean isOwn = chosen.name().cluster().equals(image.tiers().storeName());
         boolean isRenamed = !request.newName().isEmpty();
         if (topics.stream().anyMatch(PlannedTopic::isNew)) {
-            findings.note("Records from after " + Sentences.time(chosen.name().timeMs())
-                    + " may be missing, and new records will get their offsets.");
+            findings.note(
+                    "Records from after " + BackupPhrases.time(chosen.name().timeMs())
+                            + " may be missing, and new records will get their offsets.");
             findings.note(
                     "Groups may read records again, and a transaction of that time may be in only some of its partitions.");
-            // A restored partition remembers its producers. One that takes it for a new partition begins with sequence
-            // number 0, and its first batches may be dropped as duplicates.
-            if (isRenamed
-                    || isOwn
-                    || (image.producerIds().nextProducerId() > 0
-                            && image.sharesProducerIdsWith(chosen.name(), backup.nextProducerId()))) {
-                findings.note(
-                        "Restart the producers that are connected now before they write to a restored topic. Their ids may be in it.");
-            }
         }
         if (!isWhole() && !isOwn) {
             findings.note("With --topics, no ACLs, quotas, users or other configs are restored.");

@@ -64,7 +64,7 @@ final class RestoredSettings {
         findings.note(
                 "Adds ",
                 added.entrySet().stream()
-                        .map(each -> Sentences.count(each.getValue(), each.getKey()))
+                        .map(each -> BackupPhrases.count(each.getValue(), each.getKey()))
                         .toList(),
                 ".");
         findings.note("This cluster keeps its own ", kept, ".");

@@ -32,7 +32,7 @@ final class TopicRows {
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "The backup may lack earlier records of " + Sentences.names(names)
+                        "The backup may lack earlier records of " + BackupPhrases.names(names)
                                 + ": remote.copy.lag.*, remote.log.copy.disable, an open transaction or a missing leader held them back, or tiering had only just begun.");
     }
 }

@@ -172,11 +172,11 @@ final class TopicsPlanner {
         }
         long lost = found.stream().mapToLong(SurvivingUploads::lostOffsets).sum();
         if (lost > 0 && isByRetention) {
-            findings.note("Since the backup, retention has removed the oldest " + Sentences.count(lost, "offset")
+            findings.note("Since the backup, retention has removed the oldest " + BackupPhrases.count(lost, "offset")
                     + " of " + topic.name() + ".");
         } else if (lost > 0) {
             findings.missing("The store lacks objects of " + topic.name() + ", so its oldest "
-                    + Sentences.count(lost, "offset") + " cannot be restored.");
+                    + BackupPhrases.count(lost, "offset") + " cannot be restored.");
         }
         long expired = found.stream().mapToLong(SurvivingUploads::expiredBytes).sum();
         if (expired > 0) {

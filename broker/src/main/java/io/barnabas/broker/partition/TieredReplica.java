@@ -117,6 +117,9 @@ public final class TieredReplica {
             // All uploaded records were committed, also if this replica has not heard of that.
             log().advanceHighWatermark(pointer().endOffset());
             takeLogStart();
+            if (pointer().restoredEndOffset() > 0) {
+                new TieredStart(log()).forgetRestoredBatches(pointer().restoredEndOffset());
+            }
         }
         ordered = next;
         return waits ? next.withoutLeader() : next;

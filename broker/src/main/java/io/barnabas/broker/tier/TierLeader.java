@@ -26,7 +26,7 @@ public final class TierLeader {
     private final LeaderServices services;
     private final TieredReplica replica;
     private final LeaderPointer pointer;
-    private final Uploader uploader;
+    private final PartitionUploader uploader;
     private final UploadSchedule schedule;
     private final UploadRetention retention;
     private final UploadSweeper sweeper;
@@ -50,7 +50,7 @@ public final class TierLeader {
         this.services = services;
         this.replica = replica;
         pointer = new LeaderPointer(replica, services.commits());
-        uploader = new Uploader(context, pointer, services.copiers(), services.mark(), services.copyQuota());
+        uploader = new PartitionUploader(context, pointer, services.copiers(), services.mark(), services.copyQuota());
         schedule = new UploadSchedule(context, replica);
         retention = new UploadRetention(context, pointer, services.expirers());
         sweeper = new UploadSweeper(context, pointer, uploader, services.backedUpIndex());

@@ -31,7 +31,7 @@ final class UploadSweeper {
 
     private final TierContext context;
     private final LeaderPointer pointer;
-    private final Uploader uploader;
+    private final PartitionUploader uploader;
     private final LongSupplier backedUpIndex;
     private volatile Garbage garbage = Garbage.NONE;
 
@@ -44,7 +44,7 @@ final class UploadSweeper {
     private long leftoversFrom = -1;
 
     /** @param backedUpIndex the index of the metadata up to which no backup needs older pointers */
-    UploadSweeper(TierContext context, LeaderPointer pointer, Uploader uploader, LongSupplier backedUpIndex) {
+    UploadSweeper(TierContext context, LeaderPointer pointer, PartitionUploader uploader, LongSupplier backedUpIndex) {
         this.context = context;
         this.pointer = pointer;
         this.uploader = uploader;

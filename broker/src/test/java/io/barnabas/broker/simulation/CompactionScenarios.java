@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** Scenarios with compacted topics, whose backup the store is. Each returns whether its situation arose. */
 final class CompactionScenarios {
-    private static final long DELETE_RETENTION_MS = 300;
+    static final long DELETE_RETENTION_MS = 300;
 
     private CompactionScenarios() {}
 
@@ -86,7 +86,7 @@ final class CompactionScenarios {
         return isCutShort;
     }
 
-    private static void createTopics(TieringRun run, long maxCompactionLagMs) {
+    static void createTopics(TieringRun run, long maxCompactionLagMs) {
         run.createTopics(
                 2,
                 Map.of(

@@ -64,11 +64,16 @@ final class KeyedWrites {
 
     /** Reads a topic like a consumer of each replica. Precondition: all are in sync, and nothing is compacted meanwhile. */
     void check(WatchedTopic topic) {
+        check(run, topic);
+    }
+
+    /** The same for a topic of another cluster. */
+    void check(TieringRun owner, WatchedTopic topic) {
         for (int nodeId : topic.image().replicas()) {
             var values = new TreeMap<String, String>();
             for (long offset = 0; offset < writes.size(); ) {
                 long from = offset;
-                var response = run.admin.<FetchResponse>ask(
+                var response = owner.admin.<FetchResponse>ask(
                         () -> nodeId,
                         () -> topic.target().fetch(-1, from, 10_000, false),
                         Target.FETCH_VERSION,

@@ -11,12 +11,15 @@ final class OffsetCommitter extends SimulatedClient {
     private static final long MAX_PAUSE_MS = 200;
 
     private final Target target;
+    private final PartitionHistory progress;
     private boolean found;
     private boolean done;
     private long committed = -1;
 
-    OffsetCommitter(SimulatedCluster cluster, Target target) {
+    /** @param progress the offset to commit in the target is the end of this partition */
+    OffsetCommitter(SimulatedCluster cluster, Target target, PartitionHistory progress) {
         super(cluster, "commits of " + target.history());
+        this.progress = progress;
         this.target = target;
     }
 
@@ -43,7 +46,7 @@ final class OffsetCommitter extends SimulatedClient {
             });
             return;
         }
-        long offset = target.history().end();
+        long offset = progress.end();
         var topic = new OffsetCommitRequest.OffsetCommitRequestTopic().name(target.topic());
         topic.partitions()
                 .add(new OffsetCommitRequest.OffsetCommitRequestPartition()

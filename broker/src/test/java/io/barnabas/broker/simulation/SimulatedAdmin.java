@@ -166,7 +166,10 @@ final class SimulatedAdmin {
 
     /** Like the other {@code write}, for a record without a key that the partition's history must know. */
     long write(WatchedTopic topic, long producerId, int sequence) {
-        var value = "producer " + producerId + "-" + sequence;
+        return write(topic, producerId, sequence, "producer " + producerId + "-" + sequence);
+    }
+
+    long write(WatchedTopic topic, long producerId, int sequence, String value) {
         topic.history().sent(value, true);
         long offset = write(topic, producerId, sequence, null, value);
         topic.history().acknowledged(value, offset);

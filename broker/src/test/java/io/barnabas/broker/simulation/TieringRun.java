@@ -144,6 +144,12 @@ final class TieringRun {
         create("plain", replicas, plain);
     }
 
+    /** Creates one more tiered topic. */
+    WatchedTopic createTiered(String name) {
+        create(name, cluster.size(), Map.of("remote.storage.enable", "true", "local.retention.bytes", number(1, 600)));
+        return topics.get(topics.size() - 1);
+    }
+
     private void create(String name, int replicas, Map<String, String> configs) {
         var creator = new TopicCreator(cluster, name, 1, replicas, () -> {}).with(configs);
         creator.stepWithin(1);

@@ -57,7 +57,13 @@ class TieringSimulation {
         RESTORE(
                 ANY,
                 BackupScenarios::restore,
-                Map.of("remote.backup.interval.ms", "2500", "remote.delete.delay.ms", "600000"));
+                Map.of("remote.backup.interval.ms", "2500", "remote.delete.delay.ms", "600000")),
+        APPLICATION_GOES_ON(
+                ANY,
+                BackupScenarios::applicationGoesOn,
+                Map.of("remote.backup.interval.ms", "1000", "remote.delete.delay.ms", "600000")),
+        COMPACTED_AND_RESTORED(
+                3, BackupScenarios::compactedTopicIsRestored, Map.of("remote.delete.delay.ms", "600000"));
 
         private final int size;
         private final Predicate<TieringRun> script;

@@ -30,7 +30,13 @@ import io.barnabas.storage.remote.UploadedLog;
 final class UploadedRecords {
     /** @param isAborted by the index of its upload */
     record UploadedBatch(
-            long baseOffset, long nextOffset, int leaderEpoch, long crc, boolean isAborted, List<Record> records) {}
+            long producerId,
+            long baseOffset,
+            long nextOffset,
+            int leaderEpoch,
+            long crc,
+            boolean isAborted,
+            List<Record> records) {}
 
     /** @param keys of its objects */
     record Upload(UploadSummary line, UploadIndex index, List<String> keys, List<UploadedBatch> batches) {}
@@ -95,6 +101,15 @@ final class UploadedRecords {
         batches.values().removeIf(batch -> batch.baseOffset >= endOffset);
         inheritedEnd = endOffset;
         follow();
+    }
+
+    /** Precondition: all batches are uploaded. A marker is no batch of its producer. */
+    boolean isOnlyInRestoredBatches(long producerId) {
+        var own = batches.values().stream()
+                .filter(batch -> batch.producerId == producerId)
+                .toList();
+        return own.stream().anyMatch(batch -> batch.baseOffset < inheritedEnd)
+                && own.stream().noneMatch(batch -> batch.baseOffset >= inheritedEnd && !batch.records.isEmpty());
     }
 
     /** Null if no such batch was uploaded. */
@@ -245,7 +260,13 @@ final class UploadedRecords {
             batch.records().forEach(records::add);
         }
         var here = new UploadedBatch(
-                batch.baseOffset(), batch.nextOffset(), batch.partitionLeaderEpoch(), batch.crc(), isAborted, records);
+                batch.producerId(),
+                batch.baseOffset(),
+                batch.nextOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.crc(),
+                isAborted,
+                records);
         var before = batches.put(batch.baseOffset(), here);
         if (before != null && !isSame(here, before.nextOffset, before.leaderEpoch, before.crc)) {
             throw failure("has uploaded " + here + " where it had uploaded " + before);

@@ -137,14 +137,24 @@ final class WatchedTopic {
             // A replica that begins after deleted records does not know their producers, with or without tiering.
             history()
                     .check(
-                            history().mayBeDeleted(0) || producers(log).equals(producers(leader)),
+                            history().mayBeDeleted(0) || ownProducers(log).equals(ownProducers(leader)),
                             "has " + producers(log) + " on node " + nodeId + ", and on its leader "
                                     + producers(leader));
         }
     }
 
+    /** Only a leader forgets the producers of restored batches. */
+    private List<String> ownProducers(PartitionLog log) {
+        return producers(log, id -> !uploaded.isOnlyInRestoredBatches(id));
+    }
+
     private static List<String> producers(PartitionLog log) {
+        return producers(log, id -> true);
+    }
+
+    private static List<String> producers(PartitionLog log, LongPredicate isWanted) {
         return log.activeProducers().stream()
+                .filter(producer -> isWanted.test(producer.producerId()))
                 .map(producer -> "producer " + producer.producerId() + " in epoch " + producer.producerEpoch() + " at "
                         + producer.lastSequence() + ", open from " + producer.currentTransactionStartOffset())
                 .sorted()

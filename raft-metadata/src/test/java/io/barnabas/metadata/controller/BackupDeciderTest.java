@@ -116,7 +116,8 @@ class BackupDeciderTest {
         assertEquals(1_000_007, topic.partition(1).leaderEpoch());
         assertTrue(OWN.isPartition(pointer().folder()));
         assertEquals(
-                new TierPointer(1, pointer().folder(), "upload", 3, 20, 4, 100, 1, false, SAVED.folder(), 1_000_007),
+                new TierPointer(
+                        1, pointer().folder(), "upload", 3, 20, 4, 100, 1, false, SAVED.folder(), 1_000_007, 20),
                 pointer());
         assertEquals(1L << 40, image.firstProducerId());
         assertEquals(1L << 40, image.producerIds().nextProducerId());

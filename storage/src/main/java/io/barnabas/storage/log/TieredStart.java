@@ -30,6 +30,14 @@ public final class TieredStart {
         }
     }
 
+    /**
+     * Call this before a restored log takes batches of clients. It is a new partition to a running producer, whose first
+     * batches would otherwise pass for repetitions of the restored ones.
+     */
+    public void forgetRestoredBatches(long restoredEndOffset) {
+        log.producers.forgetBatchesBelow(restoredEndOffset);
+    }
+
     /** Removes all records of a compacted log, which then {@link #isDownloading} them from the store. */
     public void beginDownload(long offset, long nowMs) throws StorageException {
         owner.truncateFullyAndStartAt(offset, nowMs);

@@ -347,6 +347,15 @@ public final class ProducerLedger {
         countMemory();
     }
 
+    /** Treats the batches below an offset as if no producer had sent them to this log. Open transactions stay. */
+    public void forgetBatchesBelow(long offset) {
+        producers
+                .values()
+                .removeIf(state -> state.hasBatches() && state.lastOffset() < offset && !state.inTransaction());
+        producers.values().forEach(state -> state.forgetBatchesBelow(offset));
+        countMemory();
+    }
+
     public int producerCount() {
         return producers.size();
     }

@@ -175,6 +175,23 @@ final class ProducerState {
         batches[at + 2] = pack(lastSequence, offsetDelta);
     }
 
+    /** Forgets the batches below an offset. */
+    void forgetBatchesBelow(long offset) {
+        int gone = countBelow(offset, batches, batchCount);
+        batchCount -= gone;
+        System.arraycopy(batches, gone * LONGS_PER_BATCH, batches, 0, batchCount * LONGS_PER_BATCH);
+        int inheritedGone = countBelow(offset, inherited, inherited.length / LONGS_PER_BATCH);
+        inherited = Arrays.copyOfRange(inherited, inheritedGone * LONGS_PER_BATCH, inherited.length);
+    }
+
+    private static int countBelow(long offset, long[] known, int count) {
+        int below = 0;
+        while (below < count && known[below * LONGS_PER_BATCH] < offset) {
+            below++;
+        }
+        return below;
+    }
+
     /** Ends the transaction by its marker, which may have a new epoch. */
     void end(short markerEpoch, int newCoordinatorEpoch, long timestampMs) {
         moveToEpoch(markerEpoch);

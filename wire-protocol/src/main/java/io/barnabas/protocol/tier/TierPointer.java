@@ -18,10 +18,11 @@ public record TierPointer(
         long maxTimestampMs,
         boolean outdated,
         String sourceFolder,
-        int firstOwnEpoch) {
+        int firstOwnEpoch,
+        long restoredEndOffset) {
 
     /** Stands for the pointer of a partition whose leader has not committed one yet. */
-    public static final TierPointer NONE = new TierPointer(0, "", "", 0, 0, -1, 0, -1, false, "", 0);
+    public static final TierPointer NONE = new TierPointer(0, "", "", 0, 0, -1, 0, -1, false, "", 0, 0);
 
     public static TierPointer of(TierPointerRecord record) {
         return new TierPointer(
@@ -35,7 +36,8 @@ public record TierPointer(
                 record.maxTimestampMs(),
                 record.outdated(),
                 record.sourceFolder(),
-                record.firstOwnEpoch());
+                record.firstOwnEpoch(),
+                record.restoredEndOffset());
     }
 
     public TierPointerRecord toRecord(PartitionId id) {
@@ -52,7 +54,8 @@ public record TierPointer(
                 .maxTimestampMs(maxTimestampMs)
                 .outdated(outdated)
                 .sourceFolder(sourceFolder)
-                .firstOwnEpoch(firstOwnEpoch);
+                .firstOwnEpoch(firstOwnEpoch)
+                .restoredEndOffset(restoredEndOffset);
     }
 
     public boolean exists() {
@@ -70,13 +73,13 @@ public record TierPointer(
 
     /** The first pointer of a partition. */
     public static TierPointer first(String folder, long logStartOffset) {
-        return new TierPointer(1, folder, "", logStartOffset, logStartOffset, -1, 0, -1, false, "", 0);
+        return new TierPointer(1, folder, "", logStartOffset, logStartOffset, -1, 0, -1, false, "", 0, 0);
     }
 
     /** The next pointer, with a higher log start. Size and timestamp stay until {@link #withTotals} corrects them. */
     public TierPointer startingAt(long offset) {
         return offset >= endOffset
-                ? new TierPointer(revision + 1, folder, "", offset, offset, -1, 0, -1, false, "", 0)
+                ? new TierPointer(revision + 1, folder, "", offset, offset, -1, 0, -1, false, "", 0, restoredEndOffset)
                 : next(lastUpload, offset, endOffset, lastEpoch, sizeBytes, maxTimestampMs);
     }
 
@@ -93,7 +96,8 @@ public record TierPointer(
                 maxMs,
                 outdated,
                 sourceFolder,
-                firstOwnEpoch);
+                firstOwnEpoch,
+                restoredEndOffset);
     }
 
     /** The next pointer, with another newest upload. */
@@ -104,7 +108,18 @@ public record TierPointer(
     /** The next pointer, with the given uploads. It is not outdated. */
     public TierPointer next(String upload, long start, long end, int epoch, long bytes, long maxMs) {
         return new TierPointer(
-                revision + 1, folder, upload, start, end, epoch, bytes, maxMs, false, sourceFolder, firstOwnEpoch);
+                revision + 1,
+                folder,
+                upload,
+                start,
+                end,
+                epoch,
+                bytes,
+                maxMs,
+                false,
+                sourceFolder,
+                firstOwnEpoch,
+                restoredEndOffset);
     }
 
     /** The first pointer of a partition that is restored from this one, and begins with a leader epoch. */
@@ -121,7 +136,8 @@ public record TierPointer(
                         maxTimestampMs,
                         false,
                         folder,
-                        epoch)
+                        epoch,
+                        endOffset)
                 : first(newFolder, endOffset);
     }
 
@@ -138,7 +154,8 @@ public record TierPointer(
                 maxTimestampMs,
                 false,
                 "",
-                0);
+                0,
+                restoredEndOffset);
     }
 
     /** The next pointer, which the leader must replace by what it finds in the folder. */
@@ -154,6 +171,7 @@ public record TierPointer(
                 maxTimestampMs,
                 true,
                 sourceFolder,
-                firstOwnEpoch);
+                firstOwnEpoch,
+                restoredEndOffset);
     }
 }

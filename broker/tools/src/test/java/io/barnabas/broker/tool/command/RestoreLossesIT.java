@@ -10,6 +10,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.barnabas.broker.tier.TieredTopics.with;
 import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
@@ -66,20 +68,25 @@ class RestoreLossesIT extends OnOneStore {
         }
     }
 
-    @Test
-    void aRestoreUnderAnotherNameWarnsOfRunningProducersAndOfTheAcls() throws Exception {
+    /** The producer begins the copy with sequence number 0, which its restored batches have too. */
+    @ParameterizedTest
+    @ValueSource(strings = {"delete", "compact"})
+    void aRunningProducerLosesNothingInACopyOfItsTopic(String policy) throws Exception {
         var cluster = start("one");
-        cluster.topics().create("orders", TIERED);
+        cluster.topics().create("orders", with(TIERED, "cleanup.policy", policy));
         try (var producer = cluster.topics().producer()) {
-            producer.send(new ProducerRecord<>("orders", "before", "")).get();
+            for (var key : numbers(0, 3)) {
+                producer.send(new ProducerRecord<>("orders", key, "")).get();
+            }
             cluster.backUp();
-            var said = cluster.node().done("restore --topics orders --as copy --yes");
-            assertHas(said, "Restart the producers", "The ACLs of orders are not copied");
+            assertHas(
+                    cluster.node().done("restore --topics orders --as copy --yes"),
+                    "The ACLs of orders are not copied");
+            for (var key : numbers(3, 6)) {
+                producer.send(new ProducerRecord<>("copy", key, "")).get();
+            }
         }
-        try (var restarted = cluster.topics().producer()) {
-            restarted.send(new ProducerRecord<>("copy", "after", "")).get();
-        }
-        assertEquals(List.of("before", "after"), cluster.topics().keys("copy"));
+        assertEquals(numbers(0, 6), cluster.topics().keys("copy"));
     }
 
     @Test

@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Words for plans and results. A cluster may have any number of topics and groups, but a message has a limit. */
-final class Sentences {
+final class BackupPhrases {
     private static final int MAX_NAMES = 10;
     private static final int MAX_SENTENCES = 10_000;
     private static final int MAX_CHARS = 2_000;
 
-    private Sentences() {}
+    private BackupPhrases() {}
 
     static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");

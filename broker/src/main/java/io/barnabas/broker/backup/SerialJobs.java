@@ -5,11 +5,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Runs one piece of work at a time, because each may hold a whole backup in the heap. Thread-safe. */
-final class Turns {
+final class SerialJobs {
     private final Executor threads;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    Turns(Executor threads) {
+    SerialJobs(Executor threads) {
         this.threads = threads;
     }
 

@@ -17,7 +17,7 @@ import io.barnabas.storage.remote.UploadName;
 import io.barnabas.storage.remote.UploadWriter;
 
 /** Makes the uploads of one leader, and commits them. One job at a time. */
-final class Uploader {
+final class PartitionUploader {
     private final TierContext context;
     private final LeaderPointer pointer;
     private final StoreThreads threads;
@@ -29,7 +29,8 @@ final class Uploader {
 
     private volatile long openSequence;
 
-    Uploader(TierContext context, LeaderPointer pointer, StoreThreads threads, ClusterMark mark, Throttle quota) {
+    PartitionUploader(
+            TierContext context, LeaderPointer pointer, StoreThreads threads, ClusterMark mark, Throttle quota) {
         this.context = context;
         this.pointer = pointer;
         this.threads = threads;
