@@ -1,5 +1,6 @@
 package io.barnabas.broker.tier;
 
+import io.barnabas.broker.job.CompletableFutures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ import org.slf4j.event.Level;
  */
 final class LogRestart {
     private static final Logger LOG = LoggerFactory.getLogger(LogRestart.class);
+    private static final int ATTEMPTS = 5;
 
     private final TierContext context;
     private final TieredReplica replica;
@@ -128,8 +130,8 @@ final class LogRestart {
         if (offset >= pointer.endOffset()) {
             return run(this::endDownload);
         }
-        return threads.call(() -> uploaded.partAt(offset))
-                .thenCompose(part -> threads.call(() -> uploaded.download(part))
+        return patiently(() -> uploaded.partAt(offset), ATTEMPTS)
+                .thenCompose(part -> patiently(() -> uploaded.download(part), ATTEMPTS)
                         .thenCompose(batches -> run(() -> {
                             if (isFirst) {
                                 long start = Math.min(offset, batches.getLong(0));
@@ -139,6 +141,14 @@ final class LogRestart {
                             append(batches, Integer.MAX_VALUE, isCopy ? AppendOrigin.MIRROR : AppendOrigin.REPLICATION);
                         }))
                         .thenCompose(done -> downloadFrom(part.endOffset(), false)));
+    }
+
+    /** A download that fails begins again, so a long one would never end if each failed call counted. */
+    private <T> CompletableFuture<T> patiently(Callable<T> read, int attempts) {
+        return threads.call(read)
+                .exceptionallyCompose(failure -> attempts > 1 && CompletableFutures.unwrap(failure) instanceof IOException
+                        ? run(() -> {}).thenCompose(isStillWanted -> patiently(read, attempts - 1))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private void endDownload() throws IOException {

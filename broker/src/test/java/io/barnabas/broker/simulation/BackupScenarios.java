@@ -165,7 +165,10 @@ final class BackupScenarios {
         run.admin.job(request, () -> run.cluster.has(input.name()) && run.cluster.has(output.name()));
         long end = Math.min(watchRestored(run, input, false), watchRestored(run, output, false));
         run.admin.job(request, () -> false);
-        checkGroup(run, -1, end);
+        // An early backup may have no offsets.
+        if (run.cluster.has("__consumer_offsets")) {
+            checkGroup(run, -1, end);
+        }
         for (var topic : run.topics()) {
             // These numbers are those of restored batches. The first one is repeated.
             int first = (int) Math.max(0, end - 2);

@@ -120,6 +120,12 @@ class TieringSimulation {
         }
     }
 
+    /** With this seed, the store fails so often that a download which begins again at each failure never ends. */
+    @Test
+    void aCompactedLogIsRestoredFromAStoreThatOftenFails() {
+        assertTrue(run(40, Scenario.COMPACTED_AND_RESTORED).arose);
+    }
+
     @Test
     void theSameSeedGivesTheSameRun() {
         SeedRange.of(List.of(Scenario.values()).indexOf(Scenario.NEW_REPLICAS), 1).stream()
