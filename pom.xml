@@ -67,9 +67,13 @@
     <snappy-java.version>1.1.10.7</snappy-java.version>
     <!-- Hashes the topics of a group, as in Kafka. -->
     <hash4j.version>0.22.0</hash4j.version>
-    <!-- jackson-jr writes JSON. jackson-databind reads the message schemas at build time and is not part of the product. -->
+    <!-- jackson-jr writes JSON. jackson-databind reads the message schemas at build time, and the schemas of records. -->
     <jackson.version>2.22.3</jackson.version>
 
+    <!-- Decode and encode records that have a schema. -->
+    <avro.version>1.12.2</avro.version>
+    <wire.version>7.2.2</wire.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
 
     <!-- Verifies the tokens of OAUTHBEARER, as in Kafka. -->
@@ -320,6 +324,51 @@
         <version>${jackson.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro</artifactId>
+        <version>${avro.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-compress</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.wire</groupId>
+        <artifactId>wire-schema-jvm</artifactId>
+        <version>${wire.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.squareup</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.palantir.javapoet</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.ethlo.time</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- The enforcer allows these in test scope only. -->
       <dependency>
         <groupId>org.apache.kafka</groupId>

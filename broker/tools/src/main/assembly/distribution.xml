@@ -61,7 +61,27 @@
         <exclude>software.amazon.*:*</exclude>
         <exclude>org.apache.httpcomponents.*:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
+        <exclude>org.apache.avro:*</exclude>
+        <exclude>com.squareup.*:*</exclude>
+        <exclude>org.jetbrains*:*</exclude>
+        <exclude>com.networknt:*</exclude>
+        <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
+        <exclude>com.fasterxml.jackson.core:jackson-annotations</exclude>
       </excludes>
+    </dependencySet>
+    <dependencySet>
+      <!-- SchemaLibraries loads these when the first record is decoded. -->
+      <outputDirectory>libs/schemas</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>org.apache.avro:*</include>
+        <include>com.squareup.*:*</include>
+        <include>org.jetbrains*:*</include>
+        <include>com.networknt:*</include>
+        <include>com.fasterxml.jackson.core:jackson-databind</include>
+        <include>com.fasterxml.jackson.core:jackson-annotations</include>
+      </includes>
     </dependencySet>
     <dependencySet>
       <!-- Not on the class path, where each jar costs every start time and heap. S3Library loads them. -->

@@ -76,7 +76,7 @@ class BrokerArchitectureTest {
     void simulatedCodeHasNoIdentityHashMap() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("..broker.web..", "..broker.telemetry..")
+                .resideOutsideOfPackages("..broker.web..", "..broker.telemetry..", "..client.schema..")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(IdentityHashMap.class)
@@ -133,6 +133,8 @@ class BrokerArchitectureTest {
         noClasses()
                 .that()
                 .resideInAPackage("io.barnabas.broker..")
+                .and()
+                .resideOutsideOfPackage("..client.schema.codec..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.alipay..", "com.google.protobuf..")
@@ -159,6 +161,18 @@ class BrokerArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("software.amazon..", "org.apache.hc..", "..objectstore.s3..")
+                .check(classes);
+    }
+
+    /** The same holds for these. */
+    @Test
+    void theLibrariesForSchemasStayInTheirPackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..client.schema.codec..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.avro..", "com.squareup..", "com.networknt..", "com.fasterxml.jackson.databind..", "..client.schema.codec..")
                 .check(classes);
     }
 

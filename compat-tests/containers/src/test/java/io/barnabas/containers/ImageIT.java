@@ -32,8 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * localhost:9092.
  */
 class ImageIT {
-    /** 12 MB of these are the AWS SDK. */
-    private static final int MAX_IMAGE_BYTES = 132_000_000;
+    /** 12 MB of these are the AWS SDK, and 6 MB the libraries for schemas. */
+    private static final int MAX_IMAGE_BYTES = 138_000_000;
 
     private static final Map<String, Object> CLIENT = Map.of("bootstrap.servers", "localhost:9092");
 

@@ -24,6 +24,9 @@ public final class Json {
             })
             .build();
 
+    /** A value that is JSON already. */
+    public record Verbatim(String json) {}
+
     private Json() {}
 
     /** @param value null, a number, a boolean, or a Map or Iterable of values; everything else is written as a string */
@@ -50,6 +53,8 @@ public final class Json {
         public void writeValue(JSONWriter context, JsonGenerator out, Object value) throws IOException {
             if (value instanceof Size size) {
                 out.writeNumber(size.bytes());
+            } else if (value instanceof Verbatim verbatim) {
+                out.writeRawValue(verbatim.json());
             } else {
                 out.writeString(value.toString());
             }

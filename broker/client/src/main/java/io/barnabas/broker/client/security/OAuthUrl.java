@@ -26,7 +26,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * the same reason, redirects are not followed.
  */
 public final class OAuthUrl {
-    static final int MAX_BYTES = 1 << 20;
+    static final int MAX_BYTES = HttpTarget.MAX_BYTES;
 
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final int DEFAULT_TIMEOUT_MS = 10_000;
@@ -37,9 +37,6 @@ public final class OAuthUrl {
 
     /** Null unless the scheme is https. */
     private final SSLSocketFactory tls;
-
-    /** What a server has responded. */
-    record Response(int status, String body) {}
 
     /** @param jaas its options {@code ssl.*} say whom to trust under https */
     public OAuthUrl(SecuritySettings settings, String key, JaasEntry jaas) {
@@ -82,9 +79,7 @@ public final class OAuthUrl {
 
     private static SSLSocketFactory tls(SecuritySettings options) {
         try {
-            var context = SSLContext.getInstance("TLS");
-            context.init(KeyStores.keyManagers(options), KeyStores.trustManagers(options), null);
-            return context.getSocketFactory();
+            return HttpTarget.tls(options);
         } catch (GeneralSecurityException | SettingsException e) {
             throw new SettingsException("The JAAS options ssl.* of OAUTHBEARER cannot be used: " + e.getMessage(), e);
         }
@@ -118,35 +113,8 @@ public final class OAuthUrl {
     }
 
     /** @param form the body of a POST; null for GET */
-    Response call(Map<String, String> headers, String form) throws IOException {
-        var http = (HttpURLConnection) uri.toURL().openConnection();
-        try {
-            if (http instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(tls);
-            }
-            http.setInstanceFollowRedirects(false);
-            http.setUseCaches(false);
-            http.setConnectTimeout(connectTimeoutMs);
-            http.setReadTimeout(readTimeoutMs);
-            http.setRequestProperty("Accept", "application/json");
-            headers.forEach(http::setRequestProperty);
-            if (form != null) {
-                http.setDoOutput(true);
-                http.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
-                try (var out = http.getOutputStream()) {
-                    out.write(form.getBytes(UTF_8));
-                }
-            }
-            int status = http.getResponseCode();
-            try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
-                return new Response(status, in == null ? "" : text(in));
-            }
-        } catch (IOException e) {
-            var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
-            throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
-        } finally {
-            http.disconnect();
-        }
+    HttpTarget.Response call(Map<String, String> headers, String form) throws IOException {
+        return new HttpTarget(uri, tls, connectTimeoutMs, readTimeoutMs).call(headers, form);
     }
 
     private static String text(InputStream in) throws IOException {
@@ -159,7 +127,6 @@ public final class OAuthUrl {
         if (isFile()) {
             return uri.getPath();
         }
-        var authority = uri.getRawAuthority();
-        return uri.getScheme() + "://" + authority.substring(authority.lastIndexOf('@') + 1) + uri.getRawPath();
+        return HttpTarget.shown(uri);
     }
 }

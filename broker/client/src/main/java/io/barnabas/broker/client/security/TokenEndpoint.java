@@ -25,7 +25,7 @@ final class TokenEndpoint implements TokenSource {
     private final CredentialRenewal<String> renewal;
 
     private interface Request {
-        OAuthUrl.Response send() throws IOException;
+        HttpTarget.Response send() throws IOException;
     }
 
     /** @param assertionIsGrant whether to use the grant jwt-bearer in place of client_credentials */

@@ -31,6 +31,8 @@ final class ConsumeCommand {
     private static final String MAX = "max";
     private static final String KEYS = "keys";
     private static final String COMMITTED = "committed";
+    private static final String LAST = "last";
+    private static final int NOT_DECODED = 2;
     private static final int WAIT_MS = 250;
 
     static final Command CONSUME = new Command(
@@ -47,7 +49,7 @@ final class ConsumeCommand {
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private WaitDeadline nextSearch = WaitDeadline.now();
 
-    private ConsumeCommand(Call call, Interruption interruption) {
+    private ConsumeCommand(Call call, Interruption interruption, DecodingReport decoding) {
         this.call = call;
         this.interruption = interruption;
         reader = new PartitionReader(call.client(), call.topics(), ReaderSettings.of(call.has(COMMITTED)));
@@ -55,7 +57,7 @@ final class ConsumeCommand {
                 call.out(),
                 call.wantsJson(),
                 call.has(KEYS),
-                call.number(MAX).map(Long::valueOf).orElse(Long.MAX_VALUE));
+                call.number(MAX).map(Long::valueOf).orElse(Long.MAX_VALUE), decoding);
     }
 
     private static void options(OptionParser parser) {
@@ -71,20 +73,30 @@ final class ConsumeCommand {
         parser.acceptsAll(List.of("n", MAX), "ends after this many records")
                 .withRequiredArg()
                 .describedAs("N");
+        parser.accepts(LAST, "begins with the N newest records of all partitions together").withRequiredArg().describedAs("N");
         parser.accepts(KEYS, "prints key, tab, value");
         parser.accepts(COMMITTED, "leaves out records of transactions that are open or were aborted");
+        SchemaOptions.ofConsume(parser);
     }
 
     private static void run(Call call) throws IOException {
+        var decoding = new DecodingReport(new SchemaOptions(call).decoder(), call.streams().err());
         // The JVM waits until the group has been left and everything is written.
         try (var interruption = new Interruption()) {
-            new ConsumeCommand(call, interruption).consume();
+            new ConsumeCommand(call, interruption, decoding).consume();
+            if (!decoding.finish()) {
+                call.endWith(NOT_DECODED);
+            }
         } catch (OutOfMemoryError e) {
             throw OutOfMemoryAdvice.exhausted(e);
         }
     }
 
     private void consume() {
+        if (call.has(LAST)) {
+            printNewest();
+            return;
+        }
         if (!call.has(GROUP)) {
             begin();
             read(reader);
@@ -142,6 +154,11 @@ final class ConsumeCommand {
             nextSearch = call.client().clock().deadlineIn(WAIT_MS);
         }
         unread.removeIf(partition -> ends.containsKey(partition) && reader.hasReached(partition, ends.get(partition)));
+        requireAnswers(unread);
+        return unread.isEmpty();
+    }
+
+    private void requireAnswers(Collection<TopicPartition> unread) {
         if (!unread.isEmpty()
                 && unread.stream()
                         .allMatch(partition ->
@@ -151,7 +168,6 @@ final class ConsumeCommand {
                     : "no leader answers.";
             throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, unread + " could not be read to the end: " + reason);
         }
-        return unread.isEmpty();
     }
 
     private void findEnds(Collection<TopicPartition> partitions) {
@@ -159,7 +175,33 @@ final class ConsumeCommand {
         ends.putAll(call.topics().offsetsNow(unknown.toList(), Topics.LATEST));
     }
 
-    private void begin() {
+    private void printNewest() {
+        int count = call.number(LAST).orElseThrow();
+        if (call.has(GROUP) || call.has(FROM) || count < 0 || count > NewestRecords.MAX_COUNT) {
+            throw new IllegalArgumentException("--last needs a number from 0 to " + NewestRecords.MAX_COUNT + ", and neither --from nor --group.");
+        }
+        var partitions = partitions();
+        var stableEnds = call.topics().offsetsOrErrors(partitions, Topics.LATEST, call.has(COMMITTED)).orThrow("The end of");
+        var starts = call.topics().offsets(partitions, Topics.EARLIEST);
+        var newest = new NewestRecords(reader, count, (partition, end, sink) -> {
+            if (interruption.requested() || reader.hasReached(partition, end)) {
+                return false;
+            }
+            requireAnswers(List.of(partition));
+            reader.poll(WAIT_MS, sink);
+            return true;
+        }).between(starts, stableEnds);
+        if (!interruption.requested()) {
+            newest.forEach(found -> printer.accept(found.partition(), found.record(), found.type()));
+            printer.flush();
+        }
+        if (call.has(FOLLOW)) {
+            stableEnds.forEach(reader::seek);
+            read(reader);
+        }
+    }
+
+    private List<TopicPartition> partitions() {
         var topics = call.words().stream().map(name -> call.topics().ready(name, false));
         var partitions = PartitionAdmin.partitionsOf(topics.toList());
         call.number(PARTITION).ifPresent(only -> partitions.removeIf(partition -> partition.partition() != only));
@@ -167,6 +209,11 @@ final class ConsumeCommand {
             throw new IllegalArgumentException(
                     "There is no partition " + call.number(PARTITION).orElseThrow() + ".");
         }
+        return partitions;
+    }
+
+    private void begin() {
+        var partitions = partitions();
         String from = call.value(FROM).orElse("beginning");
         findEnds(partitions);
         Position.check(from, ends, call.streams().err()::println);

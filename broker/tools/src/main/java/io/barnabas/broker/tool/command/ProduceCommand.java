@@ -1,5 +1,9 @@
 package io.barnabas.broker.tool.command;
 
+import java.nio.file.Files;
+import java.util.Optional;
+import java.nio.file.Path;
+
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,6 +68,7 @@ final class ProduceCommand {
                 .withRequiredArg()
                 .describedAs("N");
         parser.accepts(COMPRESSION, "one of " + codecs()).withRequiredArg().describedAs("CODEC");
+        SchemaOptions.ofProduce(parser);
     }
 
     private static String codecs() {
@@ -83,6 +88,12 @@ final class ProduceCommand {
         var format = RecordLines.Format.of(
                 call.value(KEY_SEPARATOR).map(ProduceCommand::separator).orElse(null));
         boolean fromFile = call.words().size() > 1 && !call.words().get(1).equals("-");
+        var schemas = new SchemaOptions(call);
+        var keys = schemas.keyEncoder(call.has(KEY_SEPARATOR));
+        var encoder = schemas.valueEncoder(call.words().get(0)).<LineFeed.LineFilter>map(values -> new LineEncoder(keys, values));
+        if (encoder.isPresent() && fromFile && Files.isRegularFile(Path.of(call.words().get(1)))) {
+            check(call, format, encoder.get());
+        }
         try (InputStream in = fromFile
                 ? new FileInputStream(call.words().get(1))
                 : call.streams().in()) {
@@ -90,9 +101,22 @@ final class ProduceCommand {
             if (!fromFile && System.console() != null) {
                 call.streams().err().println("Each line becomes a record. Ctrl-D ends the input.");
             }
-            var lines = new RecordLines(Utf8Input.of(in), format, call.platform());
-            lines.skipByteOrderMark();
-            new ProduceCommand(call).copy(lines, settings);
+            new ProduceCommand(call).copy(lines(call, in, format), encoder.orElse(Optional::of), settings);
+        }
+    }
+
+    private static RecordLines lines(Call call, InputStream in, RecordLines.Format format) throws IOException {
+        var lines = new RecordLines(Utf8Input.of(in), format, call.platform());
+        lines.skipByteOrderMark();
+        return lines;
+    }
+
+    /** A file with a wrong line is not written in part, so the command can be repeated when that is mended. */
+    private static void check(Call call, RecordLines.Format format, LineFeed.LineFilter encoder) throws IOException {
+        try (var in = new FileInputStream(call.words().get(1))) {
+            LineFeed.check(lines(call, in, format), encoder);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage() + "\nNothing was written.", e);
         }
     }
 
@@ -130,12 +154,12 @@ final class ProduceCommand {
         }
     }
 
-    private void copy(RecordLines lines, WriterSettings settings) throws IOException {
+    private void copy(RecordLines lines, LineFeed.LineFilter filter, WriterSettings settings) throws IOException {
         String topic = call.words().get(0);
         var writer = new TopicWriter(call.client(), call.topics(), topic, settings, this::report);
         String problem = null;
         try {
-            LineFeed.copy(lines, writer, () -> {
+            LineFeed.copy(lines, filter, writer, () -> {
                 progress.at(writer.acknowledged());
                 return !isHopeless;
             });

@@ -1,5 +1,8 @@
 package io.barnabas.broker.tool.command;
 
+import io.barnabas.broker.client.schema.DecodedPart;
+import io.barnabas.broker.client.schema.RecordPart;
+
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -21,10 +24,12 @@ final class RecordPrinter implements PartitionReader.Sink {
     private final PrintStream out;
     private final boolean json;
     private final boolean keys;
+    private final DecodingReport decoding;
     private long left;
 
     /** @param max how many records to print */
-    RecordPrinter(PrintStream out, boolean json, boolean keys, long max) {
+    RecordPrinter(PrintStream out, boolean json, boolean keys, long max, DecodingReport decoding) {
+        this.decoding = decoding;
         this.out = out;
         this.json = json;
         this.keys = keys;
@@ -52,13 +57,17 @@ final class RecordPrinter implements PartitionReader.Sink {
             out.print(line.append('\n'));
         } else {
             if (keys) {
-                write(record.key());
+                write(partition, record, RecordPart.KEY);
                 out.write('\t');
             }
-            write(record.value());
+            write(partition, record, RecordPart.VALUE);
             out.write('\n');
         }
         return true;
+    }
+
+    private void write(TopicPartition partition, Record record, RecordPart part) {
+        write(decoding.decode(partition, record, part).map(DecodedPart::json).map(UTF_8::encode).orElse(part.of(record)));
     }
 
     private void write(ByteBuffer bytes) {
@@ -73,14 +82,16 @@ final class RecordPrinter implements PartitionReader.Sink {
         }
     }
 
-    private static Map<String, Object> describe(TopicPartition partition, Record record) {
+    private Map<String, Object> describe(TopicPartition partition, Record record) {
         Map<String, Object> described = new LinkedHashMap<>();
         described.put("topic", partition.topic());
         described.put("partition", partition.partition());
         described.put("offset", record.offset());
         described.put("timestamp", record.timestamp());
-        put(described, "key", record.key());
-        put(described, "value", record.value());
+        for (var part : RecordPart.values()) {
+            put(described, part.word(), part.of(record));
+            decoding.decode(partition, record, part).ifPresent(decoded -> put(described, part, decoded));
+        }
         if (!record.headers().isEmpty()) {
             Map<String, Object> headers = new LinkedHashMap<>();
             record.headers().forEach(header -> put(headers, header.name(), header.value()));
@@ -91,6 +102,18 @@ final class RecordPrinter implements PartitionReader.Sink {
                     record.headers().stream().map(RecordPrinter::describe).toList());
         }
         return described;
+    }
+
+    private static void put(Map<String, Object> to, RecordPart part, DecodedPart decoded) {
+        if (decoded.json() != null) {
+            to.put(part.word(), new Json.Verbatim(decoded.json()));
+        }
+        if (decoded.schemaId() != null) {
+            to.put(part.word() + "SchemaId", decoded.schemaId());
+        }
+        if (decoded.problem() != null) {
+            to.put(part.word() + "Problem", decoded.problem());
+        }
     }
 
     private static Map<String, Object> describe(Header header) {

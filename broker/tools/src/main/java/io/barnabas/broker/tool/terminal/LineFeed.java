@@ -1,5 +1,7 @@
 package io.barnabas.broker.tool.terminal;
 
+import java.util.Optional;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.StringJoiner;
@@ -13,7 +15,27 @@ public final class LineFeed {
     private static final int BUSY_WAIT_MS = 5;
     private static final int IDLE_WAIT_MS = 100;
 
+    /** Changes a line, or leaves it out. It throws IllegalArgumentException with a sentence if the line is invalid. */
+    public interface LineFilter {
+        Optional<RecordLines.Line> apply(RecordLines.Line line);
+    }
+
     private LineFeed() {}
+
+    /** Passes all lines through a filter, and writes none. */
+    public static void check(RecordLines lines, LineFilter filter) throws IOException {
+        try (lines) {
+            while (true) {
+                if (lines.await(IDLE_WAIT_MS)) {
+                    var line = lines.next();
+                    if (line == null) {
+                        return;
+                    }
+                    filter.apply(line);
+                }
+            }
+        }
+    }
 
     /**
      * Copies lines until the input ends or the user presses Ctrl-C. The lines that were read are written in any case,
@@ -23,6 +45,11 @@ public final class LineFeed {
      * @throws IllegalArgumentException with a sentence if a line is invalid
      */
     public static void copy(RecordLines lines, TopicWriter writer, BooleanSupplier goesOn) throws IOException {
+        copy(lines, Optional::of, writer, goesOn);
+    }
+
+    /** The same, through a filter. */
+    public static void copy(RecordLines lines, LineFilter filter, TopicWriter writer, BooleanSupplier goesOn) throws IOException {
         try (var interruption = new Interruption()) {
             try (lines) {
                 while (goesOn.getAsBoolean() && await(lines, writer, interruption)) {
@@ -30,7 +57,7 @@ public final class LineFeed {
                     if (line == null) {
                         return;
                     }
-                    writer.add(line.number(), line.key(), line.value(), line.headers());
+                    filter.apply(line).ifPresent(kept -> writer.add(kept.number(), kept.key(), kept.value(), kept.headers()));
                 }
             } finally {
                 writer.flush();

@@ -1,0 +1,14 @@
+package io.barnabas.broker.client.schema;
+
+/** A schema that has an id in a registry. */
+public record RegisteredSchema(int id, SchemaCodec codec) {
+    /** Returns the bytes of a key or value, with the id before them. */
+    public byte[] encode(String json) {
+        return SchemaFrame.framed(id, codec.encode(json));
+    }
+
+    /** See {@link SchemaCodec#ofMessage}. */
+    public RegisteredSchema ofMessage(String name, boolean writesPath) {
+        return new RegisteredSchema(id, codec.ofMessage(name, writesPath));
+    }
+}

@@ -1,0 +1,24 @@
+package io.barnabas.broker.client.schema;
+
+/** Converts the data of one schema. Its methods throw {@link SchemaException}. Thread-safe. */
+public interface SchemaCodec {
+    SchemaType type();
+
+    /** Returns JSON on one line. */
+    String decode(byte[] data);
+
+    byte[] encode(String json);
+
+    /**
+     * Chooses one of the messages of a Protobuf schema.
+     *
+     * @param name null for the first one
+     * @param writesPath whether {@link #encode} puts the path of the message before it
+     */
+    default SchemaCodec ofMessage(String name, boolean writesPath) {
+        if (name != null) {
+            throw new SchemaException("Only a Protobuf schema has messages to choose from.");
+        }
+        return this;
+    }
+}

@@ -1,0 +1,12 @@
+package io.barnabas.broker.client.schema;
+
+/** A schema cannot be had or used, or data does not fit it. The message is a sentence for the user. */
+public final class SchemaException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+    /** Libraries quote whole schemas. */
+    private static final int MAX_CHARS = 500;
+
+    public SchemaException(String message) {
+        super(message.length() > MAX_CHARS ? message.substring(0, MAX_CHARS) + " ..." : message);
+    }
+}

@@ -1,0 +1,45 @@
+package io.barnabas.broker.client.schema;
+
+import java.io.IOException;
+import io.barnabas.broker.client.LibraryFolder;
+
+/** Loads the package {@code codec} and its libraries, when the first schema is parsed. Thread-safe. */
+public final class SchemaLibraries {
+    private static final String PACKAGE = SchemaLibraries.class.getPackageName() + ".codec.";
+    private static final String FOLDER = "schemas";
+
+    private static SchemaParser parser;
+
+    /** The way into the package. */
+    public interface SchemaParser {
+        SchemaCodec parse(SchemaSource source);
+    }
+
+    private SchemaLibraries() {}
+
+    /** @throws SchemaException if the schema is invalid or too large */
+    public static SchemaCodec parse(SchemaSource source) {
+        if (source.chars() > SchemaSource.MAX_CHARS) {
+            throw new SchemaException("A schema and its references may have " + SchemaSource.MAX_CHARS + " characters.");
+        }
+        return parser().parse(source);
+    }
+
+    private static synchronized SchemaParser parser() {
+        try {
+            if (parser == null) {
+                parser = new LibraryFolder(FOLDER, SchemaLibraries.class, PACKAGE)
+                        .open("com/squareup/wire/schema/Location.class")
+                        .orElseThrow(() -> new SchemaException("The libraries for schemas are missing. The distribution"
+                                + " has them in libs/" + FOLDER + "; a broker that is embedded in a test has none."))
+                        .loadClass(PACKAGE + "GuardedCodecs")
+                        .asSubclass(SchemaParser.class)
+                        .getConstructor()
+                        .newInstance();
+            }
+            return parser;
+        } catch (IOException | ReflectiveOperationException | LinkageError e) {
+            throw new SchemaException("The libraries in libs/" + FOLDER + " cannot be loaded (" + e + ").");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.barnabas.broker.client.schema.codec;
+
+import java.io.IOException;
+import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.client.schema.SchemaType;
+
+import org.apache.avro.Schema;
+import org.apache.avro.NameValidator;
+
+/** Avro's binary encoding. Avro's own datum reader believes any length in the data, so it is not used. */
+record AvroCodec(Schema schema) implements FormatCodec {
+    static AvroCodec of(SchemaSource source) {
+        // Registries have schemas from the time before Avro checked names and defaults.
+        var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+        source.references().values().stream().distinct().forEach(parser::parse);
+        return new AvroCodec(parser.parse(source.text()));
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.AVRO;
+    }
+
+    @Override
+    public String decode(byte[] data) throws IOException {
+        return JsonOutput.of(out -> new AvroToJson(data, out).convertAll(schema));
+    }
+
+    @Override
+    public byte[] encode(JsonInput input) throws IOException {
+        return new JsonToAvro().encode(schema, input, false);
+    }
+
+    /** Whether JSON cannot tell the branches of a union apart. A value then has the form {"TYPE": value}. */
+    static boolean isAmbiguous(Schema union) {
+        return union.getTypes().stream().map(AvroCodec::kindInJson).distinct().count() < union.getTypes().size();
+    }
+
+    private static String kindInJson(Schema branch) {
+        return switch (branch.getType()) {
+            case RECORD, MAP -> "object";
+            case INT, LONG, FLOAT, DOUBLE -> AvroTime.of(branch).isPresent() ? "string" : "number";
+            case BYTES, FIXED -> AvroToJson.decimalOf(branch).isPresent() ? "number" : "string";
+            case STRING, ENUM -> "string";
+            default -> branch.getType().name();
+        };
+    }
+}

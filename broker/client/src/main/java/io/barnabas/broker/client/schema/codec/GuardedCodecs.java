@@ -1,0 +1,75 @@
+package io.barnabas.broker.client.schema.codec;
+
+import java.util.concurrent.Callable;
+import java.io.EOFException;
+import java.util.Objects;
+import io.barnabas.broker.client.schema.SchemaCodec;
+import io.barnabas.broker.client.schema.SchemaException;
+import io.barnabas.broker.client.schema.SchemaLibraries;
+import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.client.schema.SchemaType;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+
+/** Parses schemas. Whatever a library throws because of a schema or of data becomes a {@link SchemaException}. */
+public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
+    /** Of a key or value, and of the JSON that is encoded. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    @Override
+    public SchemaCodec parse(SchemaSource source) {
+        return new Guarded(guard("The schema is invalid", () -> switch (source.type()) {
+            case AVRO -> AvroCodec.of(source);
+            case PROTOBUF -> ProtobufCodec.of(source);
+            case JSON -> new JsonSchemaCodec(source);
+        }));
+    }
+
+    private static <T> T guard(String failure, Callable<T> work) {
+        try {
+            return work.call();
+        } catch (SchemaException e) {
+            throw e;
+        } catch (StackOverflowError e) {
+            throw new SchemaException(failure + ": it is nested too deeply.");
+        } catch (EOFException e) {
+            throw new SchemaException(failure + ": it ends too early.");
+        } catch (Exception e) {
+            var reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+            throw new SchemaException(failure + ": " + Objects.toString(reason, e.toString()).strip().replaceFirst("\\.$", "") + ".");
+        }
+    }
+
+    private record Guarded(FormatCodec codec) implements SchemaCodec {
+        @Override
+        public SchemaType type() {
+            return codec.type();
+        }
+
+        @Override
+        public String decode(byte[] data) {
+            requireSize(data.length);
+            return guard("The data does not fit its schema", () -> codec.decode(data));
+        }
+
+        @Override
+        public byte[] encode(String json) {
+            requireSize(json.length());
+            var tree = guard("This is no JSON", () -> JsonInput.parse(json));
+            return guard("This cannot be encoded", () -> codec.encode(JsonInput.root(tree)));
+        }
+
+        @Override
+        public SchemaCodec ofMessage(String name, boolean writesPath) {
+            return codec instanceof ProtobufCodec protobuf
+                    ? new Guarded(protobuf.ofMessage(name, writesPath))
+                    : SchemaCodec.super.ofMessage(name, writesPath);
+        }
+
+        private static void requireSize(int size) {
+            if (size > MAX_BYTES) {
+                throw new SchemaException("A schema is used for at most " + (MAX_BYTES >> 20) + " MiB.");
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.barnabas.broker.client.schema.codec;
+
+import java.util.Base64;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.util.function.Function;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import io.barnabas.broker.client.schema.SchemaException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+
+/**
+ * A value in the JSON that is encoded. Its methods refuse with a sentence that names its field.
+ *
+ * @param parent null at the top
+ * @param step ".name" or "[index]"
+ */
+record JsonInput(JsonNode node, JsonInput parent, String step) {
+    /** Arithmetic with 1e999999999 would never end. */
+    static final int MAX_SCALE = 1_000;
+
+    private static final int MAX_TOKENS = 500_000;
+    private static final int MAX_QUOTED_CHARS = 40;
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(JsonOutput.MAX_DEPTH)
+                            .maxTokenCount(MAX_TOKENS)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .build();
+
+    static JsonNode parse(String json) throws IOException {
+        var tree = MAPPER.readTree(json);
+        if (tree.isMissingNode()) {
+            throw new IOException("it is empty");
+        }
+        root(tree).checkNumbers();
+        return tree;
+    }
+
+    static JsonInput root(JsonNode tree) {
+        return new JsonInput(tree, null, "");
+    }
+
+    private void checkNumbers() {
+        if (node.isBigDecimal()) {
+            decimal();
+        }
+        node.forEach(child -> new JsonInput(child, null, "").checkNumbers());
+    }
+
+    /** Its node is missing if the object has no such field. */
+    JsonInput field(String name) {
+        return new JsonInput(node.path(name), this, "." + name);
+    }
+
+    JsonInput with(JsonNode other) {
+        return new JsonInput(other, parent, step);
+    }
+
+    List<String> names() {
+        require(node.isObject(), "an object");
+        return node.properties().stream().map(Map.Entry::getKey).toList();
+    }
+
+    List<JsonInput> items() {
+        require(node.isArray(), "an array");
+        return IntStream.range(0, node.size()).mapToObj(i -> new JsonInput(node.get(i), this, "[" + i + "]")).toList();
+    }
+
+    String text() {
+        require(node.isTextual() && UTF_8.newEncoder().canEncode(node.textValue()), "a string");
+        return node.textValue();
+    }
+
+    boolean flag() {
+        require(node.isBoolean(), "true or false");
+        return node.booleanValue();
+    }
+
+    byte[] base64() {
+        return parsed("Base64", text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+    }
+
+    /** Reads a string with a parser that throws if it is something else. */
+    <T> T parsed(String expected, Function<String, T> parser) {
+        require(node.isTextual(), expected);
+        try {
+            return parser.apply(node.textValue());
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+            throw unlike(expected);
+        }
+    }
+
+    /** Programs in JavaScript write large numbers as strings. */
+    BigDecimal decimal() {
+        require(node.isNumber() || node.asText().length() <= MAX_SCALE, "a number");
+        var number = node.isNumber() ? node.decimalValue() : parsed("a number", BigDecimal::new);
+        require(Math.abs((long) number.scale()) <= MAX_SCALE, "a number with a smaller exponent");
+        return number;
+    }
+
+    /** Returns the lowest 64 bits. */
+    long integer(int bits, boolean isSigned) {
+        var number = decimal();
+        var whole = number.toBigInteger();
+        boolean fits = isSigned ? whole.bitLength() < bits : whole.signum() >= 0 && whole.bitLength() <= bits;
+        require(fits && number.compareTo(new BigDecimal(whole)) == 0, (isSigned ? "an" : "an unsigned") + " integer of " + bits + " bits");
+        return whole.longValue();
+    }
+
+    double real(boolean isFloat) {
+        if (node.isTextual() && node.textValue().matches("NaN|-?Infinity")) {
+            return Double.parseDouble(node.textValue());
+        }
+        double number = isFloat ? decimal().floatValue() : decimal().doubleValue();
+        require(Double.isFinite(number), "a smaller number");
+        return number;
+    }
+
+    void require(boolean condition, String expected) {
+        if (!condition) {
+            throw unlike(expected);
+        }
+    }
+
+    SchemaException unlike(String expected) {
+        var found = node.isContainerNode() ? (node.isArray() ? "an array" : "an object") : node.toString();
+        return refusal("must be " + expected + ", not " + (found.length() > MAX_QUOTED_CHARS ? found.substring(0, MAX_QUOTED_CHARS) + "..." : found));
+    }
+
+    SchemaException refusal(String predicate) {
+        return new SchemaException((parent == null ? "The value " : "The field " + path().replaceFirst("^\\.", "") + " ") + predicate + ".");
+    }
+
+    private String path() {
+        return parent == null ? "" : parent.path() + step;
+    }
+}

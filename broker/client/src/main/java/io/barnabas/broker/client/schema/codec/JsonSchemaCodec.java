@@ -1,0 +1,165 @@
+package io.barnabas.broker.client.schema.codec;
+
+import java.util.Comparator;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import io.barnabas.broker.client.schema.SchemaException;
+import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.client.schema.SchemaType;
+import java.util.concurrent.TimeUnit;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.path.PathType;
+import com.networknt.schema.regex.RegularExpression;
+
+/** The data of a JSON Schema is JSON already. It is validated when it is written, and shown as it is. */
+final class JsonSchemaCodec implements FormatCodec {
+    private static final JsonFactory FACTORY = new JsonFactory();
+    /** Relative references need a base. This name can never be resolved. */
+    private static final String BASE = "https://registry.invalid/";
+
+    private static final long VALIDATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Only the first one is told. */
+    private static final int MAX_ERRORS = 100;
+
+    private final SchemaSource source;
+    /** Guarded by this object, like the next field. Null until the first validation. */
+    private Schema schema;
+
+    private long deadlineNanos;
+
+    JsonSchemaCodec(SchemaSource source) {
+        this.source = source;
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.JSON;
+    }
+
+    @Override
+    public String decode(byte[] data) throws IOException {
+        return JsonOutput.of(out -> {
+            try (var in = FACTORY.createParser(data)) {
+                do {
+                    var token = in.nextToken();
+                    if (token == null) {
+                        throw new EOFException();
+                    } else if (token.isNumeric()) {
+                        out.writeNumber(in.getText());
+                    } else {
+                        out.copyCurrentEvent(in);
+                    }
+                } while (!in.getParsingContext().inRoot());
+                if (in.nextToken() != null) {
+                    throw new IOException("there is more after the JSON");
+                }
+            }
+        });
+    }
+
+    @Override
+    public synchronized byte[] encode(JsonInput input) throws IOException {
+        if (schema == null) {
+            schema = load();
+        }
+        deadlineNanos = System.nanoTime() + VALIDATION_NANOS;
+        var context = new ExecutionContext(schema.createExecutionContext().getExecutionConfig()) {
+            // Called for each keyword. References can make their number exponential.
+            @Override
+            public void evaluationPathAddLast(String keyword) {
+                requireTime();
+                if (getErrors().size() > MAX_ERRORS) {
+                    getErrors().subList(MAX_ERRORS, getErrors().size()).clear();
+                }
+                super.evaluationPathAddLast(keyword);
+            }
+        };
+        schema.validate(context, input.node());
+        if (!context.getErrors().isEmpty()) {
+            var error = context.getErrors().get(0);
+            var field = error.getInstanceLocation().toString().replaceFirst("^\\$\\.?", "");
+            throw new SchemaException((field.isEmpty() ? "The value" : "The field " + field) + " does not fit: " + error.getMessage() + ".");
+        }
+        return input.node().toString().getBytes(UTF_8);
+    }
+
+    private Schema load() throws IOException {
+        var config = SchemaRegistryConfig.builder()
+                .locale(Locale.ENGLISH)
+                .pathType(PathType.JSON_PATH)
+                .preloadSchema(false)
+                .cacheRefs(false)
+                .formatAssertionsEnabled(false)
+                .regularExpressionFactory(this::withDeadline)
+                .build();
+        // A $ref is never fetched, and never read from the class path.
+        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7, registry -> registry
+                        .schemaRegistryConfig(config)
+                        .schemaLoader(loader -> loader.fetchRemoteResources(false)
+                                .block(iri -> !iri.toString().matches("https?://.*|urn:.*") && referred(iri.toString()) == null)
+                                .resourceLoaders(loaders -> loaders.resources(this::referred))))
+                .getSchema(SchemaLocation.of(BASE + "schema"), JsonInput.parse(source.text()));
+    }
+
+    /** Null if the schema has no such reference. An $id in the schema changes the base. */
+    private String referred(String iri) {
+        return source.references().entrySet().stream()
+                .filter(each -> iri.equals(each.getKey()) || iri.endsWith("/" + each.getKey().replaceFirst("^(\\.*/)+", "")))
+                .max(Comparator.comparingInt(each -> each.getKey().length()))
+                .map(Map.Entry::getValue)
+                .orElse(null);
+    }
+
+    private RegularExpression withDeadline(String expression) {
+        var pattern = Pattern.compile(expression);
+        return text -> pattern.matcher(new WatchedText(text)).find();
+    }
+
+    private void requireTime() {
+        if (System.nanoTime() - deadlineNanos > 0) {
+            throw new SchemaException("The validation takes too long.");
+        }
+    }
+
+    /** Ends a pattern that backtracks for ever. */
+    private final class WatchedText implements CharSequence {
+        private final String text;
+
+        WatchedText(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public char charAt(int index) {
+            requireTime();
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int from, int to) {
+            return text.subSequence(from, to);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.barnabas.broker.client.schema.codec;
+
+import java.util.HashSet;
+import java.time.OffsetDateTime;
+import java.util.Optional;
+import io.barnabas.broker.client.schema.SchemaException;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.protobuf.ByteString;
+
+/** Encodes one message. It reads what {@link ProtobufToJson} writes, and also names in camel case. */
+final class JsonToProtobuf {
+    private long values;
+
+    DynamicMessage convert(Descriptor type, JsonInput input) {
+        values += ProtobufToJson.VALUES_OF_A_MESSAGE + type.getFields().size();
+        if (values > ProtobufToJson.MAX_VALUES) {
+            throw new SchemaException("The message has too many values to be encoded.");
+        }
+        var message = DynamicMessage.newBuilder(type);
+        if (type.getFullName().equals(ProtobufToJson.TIMESTAMP) && !input.node().isObject()) {
+            var time = input.parsed("a time like 2026-01-31T12:00:00Z", text -> OffsetDateTime.parse(text).toInstant());
+            return message.setField(type.findFieldByNumber(1), time.getEpochSecond()).setField(type.findFieldByNumber(2), time.getNano()).build();
+        }
+        if (type.getFullName().equals(ProtobufToJson.DECIMAL) && !input.node().isObject()) {
+            var number = input.decimal();
+            return message.setField(type.findFieldByNumber(1), ByteString.copyFrom(number.unscaledValue().toByteArray()))
+                    .setField(type.findFieldByNumber(2), number.precision())
+                    .setField(type.findFieldByNumber(3), number.scale())
+                    .build();
+        }
+        var given = new HashSet<Object>();
+        for (var name : input.names()) {
+            var value = input.field(name);
+            var field = fieldOf(type, name).orElseThrow(() -> value.refusal("is not in the schema"));
+            if (!value.node().isNull()) {
+                if (!given.add(field.getContainingOneof() == null ? field : field.getContainingOneof())) {
+                    throw value.refusal("cannot be set together with an earlier one");
+                }
+                set(message, field, value);
+            }
+        }
+        for (var field : type.getFields()) {
+            if (field.isRequired() && !message.hasField(field)) {
+                throw input.field(field.getName()).refusal("is missing");
+            }
+        }
+        return message.buildPartial();
+    }
+
+    private static Optional<FieldDescriptor> fieldOf(Descriptor type, String name) {
+        return Optional.ofNullable(type.findFieldByName(name))
+                .or(() -> type.getFields().stream().filter(field -> field.getJsonName().equals(name)).findFirst());
+    }
+
+    private void set(DynamicMessage.Builder message, FieldDescriptor field, JsonInput input) {
+        if (field.isMapField()) {
+            var key = field.getMessageType().findFieldByNumber(1);
+            var value = field.getMessageType().findFieldByNumber(2);
+            for (var name : input.names()) {
+                boolean isFlag = key.getType() == FieldDescriptor.Type.BOOL && name.matches("true|false");
+                var entry = input.field(name);
+                message.addRepeatedField(field, DynamicMessage.newBuilder(field.getMessageType())
+                        .setField(key, value(key, entry.with(isFlag ? BooleanNode.valueOf(name.equals("true")) : TextNode.valueOf(name))))
+                        .setField(value, value(value, entry))
+                        .buildPartial());
+            }
+        } else if (field.isRepeated()) {
+            input.items().forEach(item -> message.addRepeatedField(field, value(field, item)));
+        } else {
+            message.setField(field, value(field, input));
+        }
+    }
+
+    private Object value(FieldDescriptor field, JsonInput input) {
+        return switch (field.getType()) {
+            case INT32, SINT32, SFIXED32 -> (int) input.integer(Integer.SIZE, true);
+            case UINT32, FIXED32 -> (int) input.integer(Integer.SIZE, false);
+            case INT64, SINT64, SFIXED64 -> input.integer(Long.SIZE, true);
+            case UINT64, FIXED64 -> input.integer(Long.SIZE, false);
+            case FLOAT -> (float) input.real(true);
+            case DOUBLE -> input.real(false);
+            case BOOL -> input.flag();
+            case STRING -> input.text();
+            case BYTES -> ByteString.copyFrom(input.base64());
+            case MESSAGE, GROUP -> convert(field.getMessageType(), input);
+            case ENUM -> constant(field, input);
+        };
+    }
+
+    private static Object constant(FieldDescriptor field, JsonInput input) {
+        var type = field.getEnumType();
+        if (input.node().isNumber()) {
+            return type.findValueByNumberCreatingIfUnknown((int) input.integer(Integer.SIZE, true));
+        }
+        return Optional.ofNullable(type.findValueByName(input.text())).orElseThrow(() -> input.unlike("one of " + type.getValues()));
+    }
+}
