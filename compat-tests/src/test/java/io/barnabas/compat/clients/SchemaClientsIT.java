@@ -1,0 +1,153 @@
+package io.barnabas.compat.clients;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
+import io.barnabas.harness.TestProcesses;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * {@code barnabas consume} and {@code produce} agree with the npm registry clients of Confluent and KafkaJS. The samples
+ * and a stand-in for the registry are in {@code schema-clients.js}.
+ */
+@Tag("slow")
+class SchemaClientsIT {
+    private static final Path NODE = Path.of("src/test/node");
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    static Path folder;
+
+    private static ChildBroker broker;
+    private static Process script;
+    private static String url;
+    private static JsonNode samples;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(TestProcesses.run("sh", "-c", "command -v node").code() == 0, "Node.js is not installed");
+        if (!Files.isDirectory(NODE.resolve("node_modules"))) {
+            TestProcesses.succeed(
+                    new ProcessBuilder("npm", "ci", "--silent", "--no-audit", "--no-fund", "--ignore-scripts")
+                            .directory(NODE.toFile()));
+        }
+        var errors = folder.resolve("node.log");
+        var node = new ProcessBuilder("node", "schema-clients.js")
+                .directory(NODE.toFile())
+                .redirectError(errors.toFile());
+        node.environment().put("no_proxy", "127.0.0.1");
+        script = TestProcesses.start(node);
+        broker = ChildBroker.startedForLittleWork(Product.BARNABAS, folder.resolve("broker"), Map.of());
+        url = script.inputReader(UTF_8).readLine();
+        assertNotNull(url, Files.readString(errors));
+        samples = ask(HttpRequest.newBuilder(URI.create(url + "/samples")));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (script != null) {
+            script.destroy();
+        }
+        if (broker != null) {
+            broker.close();
+        }
+    }
+
+    @Test
+    void consumePrintsWhatTheClientsSerialized() throws Exception {
+        var expected = new ArrayList<String>();
+        try (var producer = new KafkaProducer<>(settings(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (var sample : samples) {
+                var name = sample.get("name").asText();
+                var record = new ProducerRecord<>(
+                        "all", name.getBytes(UTF_8), sample.get("value").binaryValue());
+                assertEquals(name.endsWith("-guid"), sample.has("header"), name);
+                if (sample.has("header")) {
+                    record.headers()
+                            .add("__value_schema_id", sample.get("header").binaryValue());
+                }
+                producer.send(record).get();
+                expected.add(name + "\t" + sample.get("json").asText());
+            }
+        }
+
+        var printed = TestProcesses.succeed(command("consume", "all", "--keys"));
+
+        assertEquals(String.join("\n", expected), printed.strip());
+    }
+
+    static List<String> names() {
+        return samples.findValuesAsText("name");
+    }
+
+    @ParameterizedTest
+    @MethodSource("names")
+    void theClientsDeserializeWhatProduceWrote(String name) throws Exception {
+        var sample = samples.get(names().indexOf(name));
+        var input = Files.writeString(folder.resolve(name), sample.get("json").asText() + "\n");
+        var produce = command("produce", name).redirectInput(input.toFile());
+        sample.get("options").forEach(option -> produce.command().add(option.asText()));
+
+        TestProcesses.succeed(produce);
+
+        var check = HttpRequest.newBuilder(URI.create(url + "/samples/" + name))
+                .POST(HttpRequest.BodyPublishers.ofByteArray(firstValue(name)));
+        assertEquals("same", ask(check).asText());
+    }
+
+    private static byte[] firstValue(String topic) {
+        try (var consumer = new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            consumer.seekToBeginning(consumer.assignment());
+            return consumer.poll(PATIENCE).iterator().next().value();
+        }
+    }
+
+    private static Map<String, Object> settings() {
+        return Map.of("bootstrap.servers", broker.bootstrapServers(), "fetch.max.wait.ms", "10");
+    }
+
+    private static JsonNode ask(HttpRequest.Builder request) throws IOException, InterruptedException {
+        var answer = HttpClient.newHttpClient()
+                .send(request.timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
+        return new ObjectMapper().readTree(answer.body());
+    }
+
+    private static ProcessBuilder command(String... words) {
+        var command = new ProcessBuilder(
+                Path.of(System.getProperty("barnabas.home"), "bin", "barnabas").toString());
+        command.command().addAll(List.of(words));
+        command.command().addAll(List.of("--bootstrap-server", broker.bootstrapServers(), "--schema-registry", url));
+        return command;
+    }
+}
