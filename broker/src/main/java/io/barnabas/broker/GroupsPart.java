@@ -62,18 +62,15 @@ final class GroupsPart {
         context.telemetry().declareFixed(new GroupFamilies(coordinator));
         PoolGauges.register(context.telemetry(), coordinator.pools());
         int maxLagSeries = context.config().intValue("group.lag.max.series");
+        var history = context.telemetry().keepHistory();
         if (maxLagSeries > 0) {
             var watermarks = new LeaderWatermarks(replicas.cluster(), context.peers());
-            context.telemetry()
-                    .source(new Lags(coordinator, replicas.partitions(), watermarks, maxLagSeries, clock::nowMs));
-            context.telemetry()
-                    .source(new ShareLags(
-                            coordinator,
-                            shareStates,
-                            replicas.cluster(),
-                            replicas.partitions(),
-                            watermarks,
-                            maxLagSeries));
+            var lags = new Lags(coordinator, replicas.partitions(), watermarks, maxLagSeries, clock::nowMs);
+            var shareLags = new ShareLags(
+                    coordinator, shareStates, replicas.cluster(), replicas.partitions(), watermarks, maxLagSeries);
+            context.telemetry().source(lags);
+            context.telemetry().source(shareLags);
+            history.lagFrom(() -> lags.total() + (long) shareLags.get().get(0).sum());
         }
     }
 }

@@ -172,7 +172,12 @@ class BrokerArchitectureTest {
                 .resideOutsideOfPackage("..client.schema.codec..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("org.apache.avro..", "com.squareup..", "com.networknt..", "com.fasterxml.jackson.databind..", "..client.schema.codec..")
+                .resideInAnyPackage(
+                        "org.apache.avro..",
+                        "com.squareup..",
+                        "com.networknt..",
+                        "com.fasterxml.jackson.databind..",
+                        "..client.schema.codec..")
                 .check(classes);
     }
 

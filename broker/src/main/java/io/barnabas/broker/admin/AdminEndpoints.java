@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -17,6 +19,7 @@ import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.telemetry.TrafficHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,7 @@ public final class AdminEndpoints implements AutoCloseable {
     private final List<AdminEndpoint> opened = new ArrayList<>();
 
     private final CompletableFuture<Void> opening = new CompletableFuture<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private AdminEndpoints(
             EndpointProtection protection,
@@ -50,7 +54,8 @@ public final class AdminEndpoints implements AutoCloseable {
     }
 
     /**
-     * Opens the endpoints on a separate thread, so that clients do not wait until their classes are loaded.
+     * Opens the endpoints on a separate thread, so that clients do not wait until their classes are loaded. That
+     * thread then keeps the history for the charts.
      *
      * @param protection its TLS counts for the listeners that ask for it
      * @param healthz see {@link Health#healthz}
@@ -97,6 +102,24 @@ public final class AdminEndpoints implements AutoCloseable {
         } finally {
             opening.complete(null);
         }
+        if (!opened.isEmpty()) {
+            Thread.currentThread().setName("admin-history");
+            sampleUntilClosed();
+        }
+    }
+
+    private void sampleUntilClosed() {
+        try {
+            while (!closed.await(TrafficHistory.INTERVAL_S, TimeUnit.SECONDS)) {
+                try {
+                    telemetry.history().ifPresent(history -> history.sample(System.nanoTime()));
+                } catch (RuntimeException e) {
+                    LOG.debug("The traffic cannot be measured now", e);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void open(AdminListener listener) {
@@ -118,6 +141,7 @@ public final class AdminEndpoints implements AutoCloseable {
     /** Waits for the opening, so that the reason for a failed start is the last line of the log. */
     @Override
     public void close() {
+        closed.countDown();
         opening.join();
         opened.forEach(AdminEndpoint::close);
     }

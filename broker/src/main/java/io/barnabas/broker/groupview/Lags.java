@@ -155,6 +155,37 @@ public final class Lags implements Supplier<List<Family>> {
         return families;
     }
 
+    /** The sum of the offset lags, within the same limits. It reads no log. */
+    public long total() {
+        var positions = new ArrayList<Position>();
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+        for (int partition : groups.totals().get(Count.OFFSETS) == 0 ? List.<Integer>of() : groups.partitions()) {
+            String after = null;
+            do {
+                var page = positions.size() < maxSeries
+                        ? page(partition, after, maxSeries - positions.size(), deadlineNanos)
+                        : null;
+                after = page == null ? null : page.lastGroupId();
+                positions.addAll(page == null ? List.of() : page.positions());
+            } while (after != null);
+        }
+        var elsewhere = watermarksElsewhere.apply(positions.stream()
+                .map(Position::partition)
+                .filter(name -> !isLedHere(partitions.find(name)))
+                .collect(Collectors.toSet()));
+        long total = 0;
+        for (var position : positions) {
+            var replica = partitions.find(position.partition());
+            if (position.offset() >= 0 && (replica == null || !isOfAnotherTopic(position, replica))) {
+                long watermark = isLedHere(replica)
+                        ? replica.log().view().highWatermark()
+                        : elsewhere.getOrDefault(position.partition(), 0L);
+                total += Math.max(0, watermark - position.offset());
+            }
+        }
+        return total;
+    }
+
     /**
      * Reads one page. Returns an empty page if this broker does not have the shard, and null if the shard does not
      * respond in time.

@@ -9,18 +9,25 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * A request to the admin port. Its body, if it has one, is never read.
+ * A request to the admin port. Only the body of a form is read.
  *
  * @param protocol {@code HTTP/1.0} or {@code HTTP/1.1}
  * @param headers the first value of each, by a name in any case
+ * @param form with its escapes; empty if there is none
  */
-public record HttpCall(InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers) {
+public record HttpCall(
+        InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers, String form) {
+    static final int MAX_FORM_BYTES = 1 << 20;
     static final int MAX_HEADERS = 200;
 
     private static final String TOKEN = "[-!#$%&'*+.^_`|~0-9A-Za-z]++";
     private static final Pattern REQUEST_LINE = Pattern.compile("(" + TOKEN + ") ([^\\x00-\\x20]++) (HTTP/1\\.[01])");
     private static final Pattern HEADER = Pattern.compile("(" + TOKEN + "):([^\\x00\\r]*+)");
     private static final Pattern LINE_END = Pattern.compile("\r?\n");
+
+    public HttpCall(InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers) {
+        this(from, method, uri, protocol, headers, "");
+    }
 
     /**
      * Reads the request line and the headers (RFC 9112).
@@ -67,6 +74,26 @@ public record HttpCall(InetSocketAddress from, String method, URI uri, String pr
     /** Null if the request has no such header. */
     public String header(String name) {
         return headers.get(name);
+    }
+
+    /** The size of the form that follows the head; 0 if none does. */
+    int formBytes() {
+        if (!method.equals("POST")
+                || !headers.getOrDefault("Content-Type", "").startsWith("application/x-www-form-urlencoded")) {
+            return 0;
+        }
+        var length = headers.getOrDefault("Content-Length", "0");
+        if (!length.matches("\\d{1,9}")
+                || Integer.parseInt(length) > MAX_FORM_BYTES
+                || headers.containsKey("Transfer-Encoding")) {
+            throw new IllegalArgumentException(
+                    "A form needs a Content-Length of at most " + MAX_FORM_BYTES + " bytes.");
+        }
+        return Integer.parseInt(length);
+    }
+
+    HttpCall withForm(String body) {
+        return new HttpCall(from, method, uri, protocol, headers, body);
     }
 
     public boolean isHead() {

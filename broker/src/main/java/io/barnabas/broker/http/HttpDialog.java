@@ -2,6 +2,7 @@ package io.barnabas.broker.http;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +14,8 @@ import java.util.function.Function;
 import io.barnabas.broker.http.HttpSeats.Phase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Answers the requests of one connection, on a thread of its own. {@link HttpSeats} ends any wait for the client. */
 final class HttpDialog {
@@ -59,7 +62,9 @@ final class HttpDialog {
     private boolean answerNext() throws IOException {
         HttpCall call;
         try {
-            call = HttpCall.parse(readHead(), (InetSocketAddress) socket.getRemoteSocketAddress());
+            var head = readHead();
+            call = HttpCall.parse(head, (InetSocketAddress) socket.getRemoteSocketAddress());
+            call = call.withForm(readForm(call.formBytes(), head.length()));
         } catch (IllegalArgumentException e) {
             send(HttpReply.text(400, e.getMessage()), true, true);
             return false;
@@ -99,6 +104,20 @@ final class HttpDialog {
             }
         }
         throw new IllegalArgumentException("The URL and the headers may have at most " + MAX_HEAD_BYTES + " bytes.");
+    }
+
+    /** A form that is cut short must not pass for a shorter one. */
+    private String readForm(int sizeBytes, int headBytes) throws IOException {
+        var form = new ByteArrayOutputStream(0);
+        while (form.size() < sizeBytes) {
+            byte[] piece = in.readNBytes(Math.min(PIECE_BYTES, sizeBytes - form.size()));
+            if (piece.length == 0) {
+                throw new EOFException();
+            }
+            form.writeBytes(piece);
+            seat.hold((long) HEAP_PER_HEAD_BYTE * (headBytes + form.size()));
+        }
+        return form.toString(UTF_8);
     }
 
     private HttpReply replyTo(HttpCall call) {

@@ -1,16 +1,8 @@
 package io.barnabas.broker.objectstore;
 
-import io.barnabas.broker.client.LibraryFolder;
-
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Optional;
 
+import io.barnabas.broker.client.LibraryFolder;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.storage.remote.ObjectStore;
 
@@ -47,7 +39,8 @@ final class S3Library {
                 loader = new LibraryFolder(FOLDER, S3Library.class, PACKAGE)
                         .open(PART_OF_SDK)
                         .orElseThrow(() -> new ConfigException(StoreKeys.URL + " names a bucket, but this broker lacks"
-                                + " the AWS SDK. The distribution has it in libs/" + FOLDER + ". A broker that is embedded"
+                                + " the AWS SDK. The distribution has it in libs/" + FOLDER
+                                + ". A broker that is embedded"
                                 + " in a test has none, and takes only file:DIRECTORY."));
             }
             return loader;

@@ -32,6 +32,10 @@ public final class Family {
         return new Family(name, help, false, List.of(labels));
     }
 
+    public double sum() {
+        return points.stream().mapToDouble(Point::value).sum();
+    }
+
     /** @param labels as many as the family has, in their order */
     public Family add(double value, String... labels) {
         points.add(new Point(List.of(labels), value));

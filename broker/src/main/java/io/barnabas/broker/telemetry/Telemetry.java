@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,7 @@ public final class Telemetry {
     private final WaitingRequests waitingRequests = new WaitingRequests();
     private final Queue<Runnable> postponed = new ArrayDeque<>();
     private volatile Predicate<String> hidden = name -> false;
+    private volatile TrafficHistory history;
 
     public Telemetry() {
         declare(waitingRequests);
@@ -177,6 +179,17 @@ public final class Telemetry {
 
     void endCollecting() {
         collecting.unlock();
+    }
+
+    /** Empty on a node without a broker. */
+    public Optional<TrafficHistory> history() {
+        return Optional.ofNullable(history);
+    }
+
+    /** Call this once, on a broker. */
+    public TrafficHistory keepHistory() {
+        history = new TrafficHistory(this);
+        return history;
     }
 
     /** Leaves the metrics with these names out of /metrics. */

@@ -21,7 +21,8 @@ record OneRecord(TopicLogs logs, int partition, RecordBatch batch, Record record
     /** Describes the record with more of its content than a list has. */
     static Object show(Parameters parameters, Client client) {
         var one = read(parameters, client);
-        var shown = ShownRecord.of(one.partition, one.batch, one.record, ShownRecord.Room.ALONE);
+        var decoded = new PageDecoder(parameters).decode(one.record);
+        var shown = ShownRecord.of(one.partition, one.batch, one.record, decoded, ShownRecord.Room.ALONE);
         return TransactionOutcomes.describe(one.logs, List.of(shown), Limits.OF_TRANSACTIONS)
                 .get(0);
     }

@@ -2,7 +2,11 @@ package io.barnabas.broker.web;
 
 import java.net.URLDecoder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.client.schema.SchemaRegistry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,8 +16,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *
  * @param nodeId the node that serves the page
  * @param recordsAreShown whether this user may read records
+ * @param schemas empty if there is no registry
  */
-record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShown) {
+record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShown, Optional<SchemaRegistry> schemas) {
+    private static final int MAX_LINES = 10_000;
 
     /** @param query as the client sent it; null if there is none */
     static Parameters parse(String query, int nodeId, boolean recordsAreShown) {
@@ -25,7 +31,16 @@ record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShow
             }
             values.put(pair.substring(0, equals), URLDecoder.decode(pair.substring(equals + 1), UTF_8));
         }
-        return new Parameters(values, nodeId, recordsAreShown);
+        return new Parameters(values, nodeId, recordsAreShown, Optional.empty());
+    }
+
+    Parameters with(Optional<SchemaRegistry> registry) {
+        return new Parameters(values, nodeId, recordsAreShown, registry);
+    }
+
+    /** Empty if the parameter is missing or empty, like a field of a form that was left alone. */
+    Optional<String> filled(String name) {
+        return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }
 
     boolean has(String name) {
@@ -37,6 +52,25 @@ record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShow
             throw new IllegalArgumentException("The query has no parameter " + name + ".");
         }
         return values.get(name);
+    }
+
+    /** The lines NAME=VALUE of a parameter that may be missing, without the blanks around both. */
+    List<Map.Entry<String, String>> pairs(String name) {
+        var lines = filled(name)
+                .orElse("")
+                .lines()
+                .filter(line -> !line.isBlank())
+                .limit(MAX_LINES + 1)
+                .toList();
+        if (lines.size() > MAX_LINES
+                || !lines.stream().allMatch(line -> line.strip().indexOf('=') > 0)) {
+            throw new IllegalArgumentException(
+                    "The " + name + " must be at most " + MAX_LINES + " lines of the form NAME=VALUE.");
+        }
+        return lines.stream()
+                .map(line -> line.split("=", 2))
+                .map(pair -> Map.entry(pair[0].strip(), pair[1].strip()))
+                .toList();
     }
 
     /** A whole number from 0 to {@code highest}. */

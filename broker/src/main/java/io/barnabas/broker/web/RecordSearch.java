@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.client.schema.DecodedPart;
 import io.barnabas.protocol.record.Record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Looks for what the user typed in keys, values and headers. It finds text in either case, also inside binary data. A
  * whole number also finds an int or long with that value, and "0x00ff" also finds those bytes. The time is linear in
- * the size of a record, and nothing is copied. For one thread.
+ * the size of a record. For one thread.
  */
 final class RecordSearch {
     static final int MAX_CHARACTERS = 1_000;
@@ -26,6 +27,9 @@ final class RecordSearch {
     private static final int DECODED_AT_ONCE = 8 << 10;
 
     private final String part;
+    /** Null unless the search is limited to a field. */
+    private final JsonField jsonField;
+
     private final Needle text;
     /** Null unless the user typed hexadecimal bytes. */
     private final Needle bytes;
@@ -36,6 +40,11 @@ final class RecordSearch {
     private final CharBuffer decoded = CharBuffer.allocate(DECODED_AT_ONCE);
 
     RecordSearch(String typed, String part) {
+        this(typed, part, null);
+    }
+
+    private RecordSearch(String typed, String part, JsonField jsonField) {
+        this.jsonField = jsonField;
         if (typed.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException("A search may have at most " + MAX_CHARACTERS + " characters.");
         }
@@ -52,10 +61,13 @@ final class RecordSearch {
         return parameters.has("search") && !parameters.text("search").isEmpty();
     }
 
-    /** The parameters are {@code search} and {@code in}. Returns null if the request has no search. */
+    /** The parameters are {@code search}, {@code in} and {@code field}. Returns null if the request has no search. */
     static RecordSearch of(Parameters parameters) {
         return isAsked(parameters)
-                ? new RecordSearch(parameters.text("search"), parameters.has("in") ? parameters.text("in") : "all")
+                ? new RecordSearch(
+                        parameters.text("search"),
+                        parameters.has("in") ? parameters.text("in") : "all",
+                        parameters.filled("field").map(JsonField::new).orElse(null))
                 : null;
     }
 
@@ -84,14 +96,14 @@ final class RecordSearch {
     }
 
     /** The first part of a record that matches: "key", "value" or "headers"; null if none does. */
-    String findIn(Record record) {
-        if (covers("key") && matches(record.key())) {
+    String findIn(Record record, PageDecoder.DecodedRecord decodedRecord) {
+        if (covers("key") && matches(record.key(), decodedRecord.key())) {
             return "key";
         }
-        if (covers("value") && matches(record.value())) {
+        if (covers("value") && matches(record.value(), decodedRecord.value())) {
             return "value";
         }
-        if (covers("headers")) {
+        if (covers("headers") && jsonField == null) {
             for (var header : record.headers()) {
                 if (matches(header.key()) || matches(header.value())) {
                     return "headers";
@@ -103,6 +115,14 @@ final class RecordSearch {
 
     private boolean covers(String name) {
         return part.equals("all") || part.equals(name);
+    }
+
+    private boolean matches(ByteBuffer raw, DecodedPart schema) {
+        var json = schema == null || schema.json() == null ? null : UTF_8.encode(schema.json());
+        if (jsonField == null) {
+            return (json != null && hasText(json)) || matches(raw);
+        }
+        return raw != null && jsonField.anyMatches(json != null ? json : raw, value -> hasText(UTF_8.encode(value)));
     }
 
     private boolean matches(ByteBuffer field) {

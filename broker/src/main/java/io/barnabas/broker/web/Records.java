@@ -24,10 +24,12 @@ final class Records {
     private static final int MAX_BYTES = 2 << 20;
 
     private final TopicLogs logs;
+    private final PageDecoder decoder;
     private final Map<Integer, Long> starts;
     private final Map<Integer, Long> ends;
 
-    private Records(TopicLogs logs) {
+    private Records(TopicLogs logs, PageDecoder decoder) {
+        this.decoder = decoder;
         this.logs = logs;
         starts = logs.offsets(Topics.EARLIEST);
         ends = logs.offsets(Topics.LATEST);
@@ -43,7 +45,7 @@ final class Records {
     }
 
     static Map<String, Object> read(Parameters parameters, Client client, Limits ofPage, Limits ofTransactions) {
-        var records = new Records(TopicLogs.open(parameters, client));
+        var records = new Records(TopicLogs.open(parameters, client), new PageDecoder(parameters));
         return records.page(
                 records.origin(parameters),
                 List.of("newest", "before").contains(parameters.text("from")),
@@ -144,6 +146,8 @@ final class Records {
                 "partitionsWithoutLeader", leaderless,
                 "partitionsUnreadable", unreadable,
                 "partitionsPutOff", unread.size() - scans.size(),
+                "schemasPending", decoder.isPending(),
+                "undecoded", decoder.undecoded(),
                 "stoppedBy", merge.stoppedBy(),
                 "readBytes", budget.usedBytes(),
                 "offsets", offsetsBetween(first, last),
@@ -152,15 +156,16 @@ final class Records {
     }
 
     /** Divides the memory of a request among its partitions. */
-    private static PartitionScan.Shared share(int partitions, int limit, RecordSearch search, ReadBudget budget) {
+    private PartitionScan.Shared share(int partitions, int limit, RecordSearch search, ReadBudget budget) {
         int kept = Math.min(limit, MAX_KEPT / partitions);
         var room = Room.inList(MAX_BYTES / (kept * partitions), limit == 1 ? ShownBytes.WHOLE : ShownBytes.PREVIEW);
         PartitionScan.Picker picker = (partition, batch, record) -> {
-            String foundIn = search == null ? null : search.findIn(record);
+            var decoded = decoder.decode(record);
+            String foundIn = search == null ? null : search.findIn(record, decoded);
             if (search != null && foundIn == null) {
                 return null;
             }
-            var shown = ShownRecord.of(partition, batch, record, room);
+            var shown = ShownRecord.of(partition, batch, record, decoded, room);
             shown.content().put("foundIn", foundIn);
             return shown;
         };

@@ -3,6 +3,7 @@ package io.barnabas.broker.web;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
+import java.util.Map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,7 +17,7 @@ final class ShownBytes {
     private ShownBytes() {}
 
     /** Returns null for null. */
-    static Object of(ByteBuffer bytes, int maxBytes, int maxHexBytes) {
+    static Map<String, Object> of(ByteBuffer bytes, int maxBytes, int maxHexBytes) {
         if (bytes == null) {
             return null;
         }

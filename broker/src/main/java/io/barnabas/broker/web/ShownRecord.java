@@ -5,8 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.schema.DecodedPart;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A record as the page shows it. It shares no memory with its batch.
@@ -35,13 +38,14 @@ record ShownRecord(int partition, long offset, long timestamp, long transactionP
         }
     }
 
-    static ShownRecord of(int partition, RecordBatch batch, Record record, Room room) {
+    static ShownRecord of(
+            int partition, RecordBatch batch, Record record, PageDecoder.DecodedRecord decoded, Room room) {
         return new ShownRecord(
                 partition,
                 record.offset(),
                 record.timestamp(),
                 batch.isTransactional() ? batch.producerId() : RecordBatch.NO_PRODUCER_ID,
-                new Cutter(room).content(record));
+                new Cutter(room).content(record, decoded));
     }
 
     boolean isTransactional() {
@@ -81,10 +85,14 @@ record ShownRecord(int partition, long offset, long timestamp, long transactionP
             leftBytes = room.recordBytes();
         }
 
-        Map<String, Object> content(Record record) {
+        Map<String, Object> content(Record record, PageDecoder.DecodedRecord decoded) {
             // Each takes at most half of what is left, so that the headers get some bytes too.
             var value = cut(record.value(), Math.min(room.valueBytes(), leftBytes / 2));
             var key = cut(record.key(), Math.min(room.valueBytes(), leftBytes / 2));
+            // What is decoded has as much room again.
+            int decodedBytes = Math.min(room.valueBytes(), room.recordBytes() / 2);
+            addSchema(value, decoded.value(), decodedBytes);
+            addSchema(key, decoded.key(), decodedBytes);
             int count = Math.min(record.headers().size(), room.headers());
             List<Object> headers = new ArrayList<>();
             while (headers.size() < count && leftBytes > MIN_HEADER_BYTES) {
@@ -102,7 +110,22 @@ record ShownRecord(int partition, long offset, long timestamp, long transactionP
                     "moreHeaders", record.headers().size() - headers.size());
         }
 
-        private Object cut(ByteBuffer bytes, int maxBytes) {
+        private static void addSchema(Map<String, Object> field, DecodedPart part, int maxBytes) {
+            if (part != null) {
+                field.put(
+                        "schema",
+                        Answer.of(
+                                "id", part.schemaId(),
+                                "type", part.type(),
+                                "problem", part.problem(),
+                                "decoded",
+                                        part.json() == null
+                                                ? null
+                                                : ShownBytes.of(UTF_8.encode(part.json()), maxBytes, 0)));
+            }
+        }
+
+        private Map<String, Object> cut(ByteBuffer bytes, int maxBytes) {
             int shownBytes = bytes == null ? 0 : Math.min(bytes.remaining(), Math.min(maxBytes, leftBytes));
             leftBytes -= shownBytes;
             return ShownBytes.of(bytes, shownBytes, room.hexBytes());

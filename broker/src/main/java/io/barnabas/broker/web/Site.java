@@ -25,7 +25,8 @@ public record Site(
         Supplier<List<HostPort>> brokers,
         List<String> hostNames,
         RecordReaders recordReaders,
-        PageAccess access) {
+        PageAccess access,
+        PageSettings settings) {
     private static final Client.Limits LIMITS = new Client.Limits(1_000, 2_000, 5_000, Integer.MAX_VALUE);
     /** All visitors share few threads, so an HTTP request waits for quotas only while it is younger than this. */
     private static final int QUOTAS_MS = 5_000;
@@ -43,7 +44,8 @@ public record Site(
                         .map(Listener::host)
                         .toList(),
                 RecordReaders.of(config, access),
-                access);
+                access,
+                PageSettings.of(config));
     }
 
     public static Site ofController(BrokerConfig config, Supplier<MetadataImage> image) {
@@ -55,7 +57,8 @@ public record Site(
                 () -> runningBrokers(image.get(), listenerName),
                 config.controllerListeners().stream().map(Listener::host).toList(),
                 RecordReaders.of(config, access),
-                access);
+                access,
+                PageSettings.of(config));
     }
 
     private static String listenerName(BrokerConfig config) {

@@ -32,22 +32,27 @@ final class VisitorAuthenticator {
         access = site.access();
     }
 
+    /** @param name for the log */
+    record Visitor(ClientSecurity security, String name) {}
+
     /**
-     * The security of the visitor's connections.
+     * The visitor with the security of their connections.
      *
      * @throws ApiException with SASL_AUTHENTICATION_FAILED if the visitor must log in, and with SECURITY_DISABLED if
      *     that would not help
      */
-    ClientSecurity admit(HttpCall visitor) {
+    Visitor admit(HttpCall visitor) {
         refuseIfClosed();
         if (access.mechanisms().isEmpty()) {
             refuseIfAddressMatters(visitor, ClientPrincipal.ANONYMOUS.name());
-            return access.tls().get();
+            return new Visitor(access.tls().get(), ClientPrincipal.ANONYMOUS.name());
         }
         var login = sessions.use(visitor.header(SESSION)).orElseGet(() -> verify(visitor));
         refuseIfUnsigned(visitor, login.credentials());
         refuseIfAddressMatters(visitor, login.credentials().user());
-        return login.credentials().over(access.tls().get(), login.mechanism());
+        return new Visitor(
+                login.credentials().over(access.tls().get(), login.mechanism()),
+                login.credentials().holder());
     }
 
     /** Returns the token of a new session. */

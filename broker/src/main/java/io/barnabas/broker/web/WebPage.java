@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Serves the web page, a few requests at a time ({@link PageTurns}). /metrics and the health checks never wait for it. The page is
- * read-only. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link VisitorAuthenticator}).
+ * Serves the web page, a few requests at a time ({@link PageTurns}). /metrics and the health checks never wait for it. Only
+ * {@link PageActions} change anything. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link VisitorAuthenticator}).
  *
  * <p>The page is only served if the URL contains a name of this node (see {@link HostNames}). Browsers may run only its
  * own scripts and styles, because the names of topics and groups and the contents of records may come from an attacker.
@@ -49,15 +50,21 @@ public final class WebPage {
             Map.entry("download", OneRecord::download),
             Map.entry("groups", Groups::all),
             Map.entry("group", Groups::one),
+            Map.entry("history", TrafficHistoryReader::read),
+            Map.entry("access", AccessReader::all),
+            Map.entry("acl-check", AccessReader::check),
+            Map.entry("offsets-preview", OffsetActions::preview),
             Map.entry("configs", Configs::read));
 
     private final PageTurns turns = new PageTurns();
     /** A search may take seconds, so one turn is kept free of them. */
     private final Semaphore searches = new Semaphore(PageTurns.AT_A_TIME - 1);
 
+    private final Semaphore actions = new Semaphore(PageTurns.AT_A_TIME - 1);
     private final Site site;
     private final HostNames names;
     private final VisitorAuthenticator visitors;
+    private final Optional<SchemaRegistry> schemas;
 
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
@@ -69,6 +76,7 @@ public final class WebPage {
         this.site = site;
         names = new HostNames(site.hostNames());
         visitors = new VisitorAuthenticator(site);
+        schemas = site.settings().openRegistry();
     }
 
     /** Blocks while it reads from the cluster, but never waits for the visitor. */
@@ -94,8 +102,15 @@ public final class WebPage {
                             + " to read it. Open it by the IP address or the host name of the broker.");
         } else if (isAboutSession(call, path)) {
             return inTurn(call, () -> changeSession(call, path));
+        } else if (call.method().equals("POST") && path.startsWith(PageActions.PATH)) {
+            return PageActions.refusal(call, site.settings().actors())
+                    .map(reason -> error(403, reason))
+                    .orElseGet(() -> act(call));
         } else if (!call.method().equals("GET") && !call.isHead()) {
-            return error(405, "The page is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
+            return error(405, "This path is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
+        } else if (path.equals(API + "features")) {
+            return json(
+                    200, Answer.of("actions", site.settings().actors().include(call), "registry", schemas.isPresent()));
         } else if (path.startsWith(API)) {
             return inTurn(call, () -> ask(call, ENDPOINTS.get(path.substring(API.length()))));
         } else if (GroupRoutes.includes(path)) {
@@ -146,7 +161,7 @@ public final class WebPage {
         if (site.own() == null) {
             throw noSuchPath();
         }
-        try (var client = site.connect(visitors.admit(call))) {
+        try (var client = site.connect(visitors.admit(call).security())) {
             return Optional.ofNullable(GroupRoutes.page(
                             uri.getRawPath(), uri.getRawQuery(), new GroupTexts(client, site.nodeId())))
                     .orElseThrow(WebPage::noSuchPath);
@@ -183,9 +198,12 @@ public final class WebPage {
         if (endpoint == null) {
             throw noSuchPath();
         }
-        var security = visitors.admit(call);
+        var security = visitors.admit(call).security();
         var parameters = Parameters.parse(
-                call.uri().getRawQuery(), site.nodeId(), site.recordReaders().include(call));
+                        call.uri().getRawQuery(),
+                        site.nodeId(),
+                        site.recordReaders().include(call))
+                .with(schemas);
         boolean isSearch = RecordSearch.isAsked(parameters);
         if (isSearch && !searches.tryAcquire()) {
             throw new ApiException(
@@ -199,6 +217,24 @@ public final class WebPage {
                 searches.release();
             }
         }
+    }
+
+    /** One at a time, because an action may wait for the registry. */
+    private HttpReply act(HttpCall call) {
+        return inTurn(call, () -> {
+            var visitor = visitors.admit(call);
+            var form = Parameters.parse(call.form(), site.nodeId(), false).with(schemas);
+            if (!actions.tryAcquire()) {
+                throw new ApiException(
+                        ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                        "Another action is running on this node. Try again in a moment.");
+            }
+            try (var client = site.connect(visitor.security())) {
+                return PageActions.run(call, visitor.name(), form, client);
+            } finally {
+                actions.release();
+            }
+        });
     }
 
     private HttpReply refuse(HttpCall call, ApiException refusal) {
@@ -225,6 +261,13 @@ public final class WebPage {
                     CLUSTER_AUTHORIZATION_FAILED,
                     SECURITY_DISABLED -> 403;
             case SASL_AUTHENTICATION_FAILED -> 401;
+            case INVALID_PARTITIONS,
+                    INVALID_REPLICATION_FACTOR,
+                    INVALID_TOPIC_EXCEPTION,
+                    INVALID_RECORD,
+                    MESSAGE_TOO_LARGE,
+                    POLICY_VIOLATION -> 400;
+            case TOPIC_ALREADY_EXISTS, NON_EMPTY_GROUP, UNKNOWN_MEMBER_ID, GROUP_SUBSCRIBED_TO_TOPIC -> 409;
             default -> 503;
         };
     }

@@ -1,3 +1,4 @@
+import {access} from './access.js';
 import {broker, brokerList} from './brokers.js';
 import {element, fill} from './elements.js';
 import {group, groupList} from './groups.js';
@@ -6,13 +7,13 @@ import {overview} from './overview.js';
 import {place} from './place.js';
 import {forget, session} from './session.js';
 import {topic, topicList} from './topics.js';
-import {history, measure} from './traffic.js';
+import {measure, recall} from './traffic.js';
 
 /**
  * The views. Each has a title, an element, and refresh(), which is called every few seconds. If a view has measured(),
  * it is called after each measurement of the traffic.
  */
-const VIEWS = {topics: [topicList, topic], groups: [groupList, group], brokers: [brokerList, broker]};
+const VIEWS = {topics: [topicList, topic], groups: [groupList, group], brokers: [brokerList, broker], access: [access]};
 
 const MEASURE_MS = 2_000;
 /** The first measurements have shorter intervals, so that the charts soon show lines. */
@@ -21,6 +22,7 @@ const content = document.getElementById('content');
 const state = document.getElementById('state');
 let view = null;
 let timer = null;
+let measurements = 0;
 let awaitsLogin = false;
 
 function open() {
@@ -30,7 +32,7 @@ function open() {
   view = name !== undefined && views[1] ? views[1](name) : views[0]();
   document.title = `${view.title} · Barnabas`;
   document.querySelectorAll('header nav a').forEach(link =>
-    link.toggleAttribute('aria-current', link.getAttribute('href') === `#/${VIEWS[part] ? part : ''}`));
+    link.ariaCurrent = link.getAttribute('href') === `#/${VIEWS[part] ? part : ''}` ? 'page' : null);
   fill(content, view.element);
   return refresh(view);
 }
@@ -51,6 +53,7 @@ async function refresh(shown) {
     }
   }
   if (shown === view) {
+    clearTimeout(timer);
     timer = setTimeout(() => refresh(shown), Math.max(shown.everyMs, 2 * (performance.now() - began)));
   }
 }
@@ -83,14 +86,20 @@ async function measureForever() {
     // The views show that the broker does not respond.
   }
   // Send requests to a busy cluster less often.
-  setTimeout(measureForever, Math.max(history.length < 5 ? FIRST_MS : MEASURE_MS, 2 * (performance.now() - began)));
+  setTimeout(measureForever, Math.max(measurements++ < 5 ? FIRST_MS : MEASURE_MS, 2 * (performance.now() - began)));
 }
 
 addEventListener('hashchange', () => {
   open();
   scrollTo(0, 0);
 });
+addEventListener('cluster-changed', () => refresh(view));
+// As a link, it would open another view.
+document.querySelector('.skip').addEventListener('click', event => {
+  event.preventDefault();
+  content.focus();
+});
 document.addEventListener('visibilitychange', () => document.hidden || refresh(view));
 state.after(visitor() ?? '');
 // The first view comes first: measuring a large cluster takes a while.
-open().then(measureForever);
+open().then(() => awaitsLogin || recall().then(() => view.measured?.(), () => {})).then(measureForever);

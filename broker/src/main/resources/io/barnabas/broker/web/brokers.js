@@ -21,7 +21,7 @@ export function brokerList() {
     {title: 'Used by them', value: dir => dir.sizeBytes, show: dir => bytes(dir.sizeBytes), number: true},
     {title: 'Free on the disk', value: dir => dir.freeBytes, number: true,
       show: dir => dir.totalBytes > 0 ? [`${bytes(dir.freeBytes)} of ${bytes(dir.totalBytes)} `,
-        element('meter', {min: 0, max: dir.totalBytes, value: dir.totalBytes - dir.freeBytes, high: 0.85 * dir.totalBytes, 'aria-label': 'used'})] : '–'},
+        element('meter', {min: 0, max: dir.totalBytes, value: dir.freeBytes, low: 0.15 * dir.totalBytes, optimum: dir.totalBytes, 'aria-label': 'free'})] : '–'},
   ], {label: 'Log directories', sort: 'Broker'});
   const moves = moveList();
   return {

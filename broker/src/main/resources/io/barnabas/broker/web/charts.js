@@ -17,11 +17,13 @@ export class Chart {
    * @param lines the lines to draw, each with its key in a measurement, its label and its color (a variable of app.css)
    * @param format a function that returns the text for a value
    * @param base 2 for an axis with powers of two, which suits bytes
+   * @param isWhole whether the axis has only whole numbers
    */
-  constructor(title, lines, format, base = 10) {
+  constructor(title, lines, format, base = 10, isWhole = false) {
     this.#lines = lines;
     this.#format = format;
-    this.#steps = base === 2 ? Array.from({length: 50}, (_none, i) => 2 ** i) : undefined;
+    this.#steps = base === 2 ? Array.from({length: 50}, (_none, i) => 2 ** i)
+      : isWhole ? Array.from({length: 48}, (_none, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3)) : undefined;
     this.#values = lines.map(() => element('b', {}, '–'));
     this.element = element('section.card.chart', {'aria-label': title},
       element('h2', {}, title),

@@ -1,5 +1,6 @@
 import {badge, element, emptyState, fill} from './elements.js';
 import {count, counted, duration, time} from './format.js';
+import {groupActions} from './group-actions.js';
 import {link} from './place.js';
 import {ask} from './server.js';
 import {sharePartitionTable} from './share-partitions.js';
@@ -91,13 +92,14 @@ export function group(id) {
   const facts = element('p.facts');
   // The columns depend on the kind of group, which only the answer tells.
   let protocol = 'consumer';
+  let topics = [];
   let [positions, members] = [committedTable(), memberTable(protocol)];
   const lags = element('div', {}, element('h2', {}, 'Lag by partition'), positions.element);
   const rebalances = rebalanceTable(true);
   return {
     title: id,
     element: element('div', {},
-      element('h1', {}, element('a', {href: link(['groups'])}, 'Groups'), ' / ', id), facts,
+      element('h1', {}, element('a', {href: link(['groups'])}, 'Groups'), ' / ', id), facts, groupActions(id, () => topics),
       lags,
       element('h2', {}, 'Members'), members.element,
       element('h2', {}, 'Recent rebalances'), rebalances.element),
@@ -117,6 +119,7 @@ export function group(id) {
       fill(facts, state(answer), ` · ${counted(answer.members.length, 'member')}`,
         lags.hidden ? '' : ` · ${counted(lag, 'record')} behind`, ` · ${answer.protocol} protocol`,
         answer.assignor ? ` · assignor ${answer.assignor}` : '', ` · coordinated by broker ${answer.coordinator}`);
+      topics = [...new Set(answer.partitions.map(one => one.topic))];
       positions.update(answer.partitions);
       members.update(answer.members);
       rebalances.update(answer.rebalances);

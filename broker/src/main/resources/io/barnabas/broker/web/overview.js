@@ -21,7 +21,7 @@ export function overview() {
       {key: 'median', label: 'median', color: 'first'},
       {key: 'slow', label: '99 % within', color: 'third'},
     ], duration),
-    new Chart('Lag of all groups', [{key: 'lag', label: 'records', color: 'fourth'}], count),
+    new Chart('Lag of all groups', [{key: 'lag', label: 'records', color: 'fourth'}], count, 10, true),
   ];
   const move = migration();
   const busiest = element('section.card');

@@ -4,7 +4,7 @@ import {choice, element} from './elements.js';
 import {place} from './place.js';
 
 /** `before` or `after` is the place at which the page begins, unless it is the first page. */
-const DEFAULTS = {from: 'newest', at: '', partition: '', limit: '50', as: 'text', search: '', in: 'all', before: '', after: ''};
+const DEFAULTS = {from: 'newest', at: '', partition: '', limit: '50', as: 'text', search: '', in: 'all', field: '', before: '', after: ''};
 const MAX_SEARCH_CHARACTERS = 1_000;
 const MAX_LISTED_PARTITIONS = 1_000;
 const HOUR_MS = 3_600_000;
@@ -32,13 +32,13 @@ export function inUrl(chosen) {
  *
  * @param {Choice} chosen
  */
-export function question({from, at, partition, limit, search, in: part, before, after}) {
+export function question({from, at, partition, limit, search, in: part, field, before, after}) {
   const first = {from, at: at || String(from === 'time' ? Date.now() - HOUR_MS : 0)};
   return {
     ...before ? {from: 'before', at: before} : after ? {from: 'after', at: after} : first,
     limit,
     ...partition === '' ? {} : {partition},
-    ...search === '' ? {} : {search, in: part},
+    ...search === '' ? {} : {search, in: part, field},
   };
 }
 
@@ -111,6 +111,7 @@ export function searchForm(chosen, change) {
     type: 'search', name: 'search', value: chosen.search, maxlength: MAX_SEARCH_CHARACTERS, spellcheck: 'false',
     placeholder: 'Text, a number, or bytes like 0x00ff', 'aria-label': 'Search in the records',
   });
+  const path = input({name: 'field', value: chosen.field, size: 16, maxlength: MAX_SEARCH_CHARACTERS, spellcheck: 'false', placeholder: 'customer.name'});
   // Text that was copied from elsewhere often has blanks around it.
   const search = () => field.value.trim();
   field.addEventListener('input', () => {
@@ -120,11 +121,12 @@ export function searchForm(chosen, change) {
   });
   const submit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    change({search: search()});
+    change({search: search(), field: path.value.trim()});
   };
   return element('form.tools.search', {role: 'search', submit},
     field,
     choice('in', {all: 'everything', key: 'keys', value: 'values', headers: 'headers'}, chosen.in,
-      (/** @type {string} */ value) => change({search: search(), in: value})),
+      (/** @type {string} */ value) => change({search: search(), field: path.value.trim(), in: value})),
+    element('label.field', {}, element('span', {}, 'field'), path),
     element('button.button', {type: 'submit'}, 'Search'));
 }

@@ -5,7 +5,7 @@ import {badge, element, fill} from './elements.js';
 import {bytes, count, counted} from './format.js';
 import {indented} from './json-text.js';
 import {link} from './place.js';
-import {asNumber, bytesOf, hex, hexDump, inline, isBinary, marked, timeOf, transactionOf} from './record-fields.js';
+import {asNumber, bytesOf, hex, hexDump, inline, isBinary, marked, schemaLabel, timeOf, transactionOf} from './record-fields.js';
 import {ask} from './server.js';
 import {send, session} from './session.js';
 
@@ -28,7 +28,7 @@ export function details(topic, record, search) {
   const address = {topic, partition: String(record.partition), offset: record.exactOffset};
   const box = element('div.record', {}, content(address, record, search));
   const fields = [record.key, record.value, ...record.headers.flatMap(header => [header.name, header.value])];
-  if (record.moreHeaders > 0 || record.transaction === 'unknown' || fields.some(field => field?.cut)) {
+  if (record.moreHeaders > 0 || record.transaction === 'unknown' || fields.some(field => field?.cut || field?.schema?.decoded?.cut || field?.schema?.problem)) {
     ask('record', address).then(
       whole => fill(box, content(address, whole, search)),
       error => box.prepend(element('p.notice.warning', {}, error.message)));
@@ -72,6 +72,11 @@ function formsOf(field) {
   const {text} = field;
   /** @type {[string, () => string]} */
   const asHex = ['Hex', () => hexDump(bytesOf(field).subarray(0, MAX_DUMP_BYTES))];
+  const decoded = field.schema?.decoded;
+  if (decoded?.text !== undefined) {
+    const json = decoded.text;
+    return [['Decoded', () => indented(json, decoded.cut) ?? json], asHex];
+  }
   if (text === undefined) {
     return [asHex];
   }
@@ -92,7 +97,7 @@ function formsOf(field) {
  */
 function section(title, field, download, search) {
   const name = title.toLowerCase();
-  if (field === null || field.sizeBytes === 0) {
+  if (field === null || (field.sizeBytes === 0 && !field.schema)) {
     return element(`section.${name}`, {}, element('div.heading', {}, element('h3', {}, title), inline(field, '', 'whole')));
   }
   const forms = formsOf(field);
@@ -111,17 +116,19 @@ function section(title, field, download, search) {
     shown.classList.toggle('dump', isHex);
     numberLabel?.toggleAttribute('hidden', !isHex);
     fill(shown, marked(write(), isHex ? '' : search));
-    fill(note, shownBytes < field.sizeBytes
+    const decodedCut = field.schema?.decoded?.cut ? 'Cut: barnabas consume shows all of it.' : null;
+    fill(note, form === 'Decoded' ? decodedCut : shownBytes < field.sizeBytes
       ? `Cut: these are the first ${count(shownBytes)} of ${count(field.sizeBytes)} bytes. Copy and Download give all of them.` : null);
   };
   choose(0);
   return element(`section.${name}`, {},
     element('div.heading', {},
-      element('h3', {}, title), element('span.size', {}, bytes(field.sizeBytes)), numberLabel,
+      element('h3', {}, title), element('span.size', {}, bytes(field.sizeBytes)), numberLabel, schemaLabel(field),
       element('span.actions', {},
         element('span.forms', {role: 'group', 'aria-label': `Show the ${name} as`}, buttons),
-        copyButton(name, field, download),
+        copyButton(name, field, download, () => buttons[0].ariaPressed === 'true' ? field.schema?.decoded : null),
         element('a.button', {href: download, download: true, click: saveInSession, 'aria-label': `Download the ${name}`}, 'Download'))),
+    field.schema && !field.schema.decoded ? element('p.cut', {}, field.schema.problem ?? 'To decode it, set schema.registry.url.') : null,
     shown, note);
 }
 
@@ -129,12 +136,16 @@ function section(title, field, download, search) {
  * @param {string} name
  * @param {Field} field
  * @param {string} download
+ * @param {() => Field | null | undefined} decoded the JSON, while that is shown
  */
-function copyButton(name, field, download) {
+function copyButton(name, field, download, decoded) {
   const button = element('button.button', {type: 'button', 'aria-label': `Copy the ${name}`, 'aria-live': 'polite'}, 'Copy');
   button.addEventListener('click', async () => {
     try {
-      await copy(asCopied(field.cut ? await whole(download) : bytesOf(field), isBinary(field)));
+      if (decoded()?.cut) {
+        throw new Error('it is too long');
+      }
+      await copy(decoded()?.text ?? asCopied(field.cut ? await whole(download) : bytesOf(field), isBinary(field)));
       fill(button, 'Copied');
       setTimeout(() => fill(button, 'Copy'), CONFIRMATION_MS);
     } catch (error) {

@@ -129,6 +129,9 @@ function visible(text) {
  * @returns {(Node | string | null)[]}
  */
 export function inline(field, search, form) {
+  if (field?.schema?.decoded) {
+    return inline(field.schema.decoded, search, form);
+  }
   if (field === null || field.sizeBytes === 0) {
     return [badge(field === null ? 'null' : 'empty')];
   }
@@ -143,6 +146,24 @@ export function inline(field, search, form) {
   const first = form === 'line' && search !== '' ? text.search(patternOf(search)) : -1;
   const skipped = first > 3 * CONTEXT ? first - CONTEXT : 0;
   return [skipped > 0 ? '…' : null, ...marked(text.slice(skipped), search), field.cut ? '…' : null];
+}
+
+/**
+ * The label of a field that has a schema; otherwise null.
+ *
+ * @param {Field | null} field
+ * @param {string} [part] goes before it
+ */
+export function schemaLabel(field, part = '') {
+  if (!field?.schema) {
+    return null;
+  }
+  const {id, type, problem} = field.schema;
+  const language = {AVRO: 'Avro ', PROTOBUF: 'Protobuf ', JSON: 'JSON '}[type ?? ''] ?? '';
+  const text = `${part}${language}schema ${id.length > 10 ? `${id.slice(0, 8)}…` : id}`;
+  const label = problem === null ? badge(text, 'info') : badge(`${text}: not decoded`, 'warning');
+  label.title = problem ?? `Schema id ${id}`;
+  return label;
 }
 
 /**

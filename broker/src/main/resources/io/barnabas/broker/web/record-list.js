@@ -133,6 +133,9 @@ export class RecordList {
         this.element.removeAttribute('aria-busy');
         this.#page = answer instanceof Error ? null : answer;
         this.#render(answer instanceof Error ? answer.message : '');
+        if (answer.schemasPending) {
+          setTimeout(() => isWanted() && !this.#table.isInUse && this.#load(true), RETRY_MS);
+        }
         return;
       }
       fill(this.#note, element('p.notice.warning', {}, 'Another search is running on this node. Yours begins after it.'));

@@ -78,6 +78,7 @@ export function warnings(page, chosen) {
     missing > 0 && `${counted(missing, 'partition')} cannot be read now, so records may be missing here.`,
     page.partitionsPutOff > 0 && `The records of ${counted(page.partitionsPutOff, 'more partition')} come on later pages. Choose a partition to see them now.`,
     page.stoppedBy !== null && chosen.search === '' && `Reading has stopped at its limit of ${page.stoppedBy}. The records that were not reached come on the next page.`,
+    chosen.search !== '' && page.undecoded > 0 && `${counted(page.undecoded, 'key or value was', 'keys and values were')} not decoded, and searched only as bytes.`,
     page.skippedLarge && 'Compressed records are left out here: those of more than 16 MiB, and the rest of a batch after such a record or after 64 MiB.',
   ].filter(sentence => sentence !== false).map(sentence => element('p.notice.warning', {}, sentence));
 }

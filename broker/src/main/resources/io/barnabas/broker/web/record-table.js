@@ -1,7 +1,7 @@
 import {badge, element, renew} from './elements.js';
 import {count, counted} from './format.js';
 import {details} from './record-details.js';
-import {inline, size, timeOf, transactionOf} from './record-fields.js';
+import {inline, schemaLabel, size, timeOf, transactionOf} from './record-fields.js';
 
 /** @typedef {import('./record-types.js').ShownRecord} ShownRecord */
 
@@ -51,6 +51,8 @@ export class RecordTable {
     const isMarked = (record.foundIn === 'key' ? key : value).querySelector('mark') !== null;
     const labels = [
       transactionOf(record)?.label ?? null,
+      record.key?.schema?.decoded ? null : schemaLabel(record.key, 'key: '),
+      schemaLabel(record.value),
       headers > 0 ? badge(counted(headers, 'header')) : null,
       record.foundIn && (record.foundIn === 'headers' || !isMarked) ? badge(`found in the ${record.foundIn}`, 'info') : null,
     ].filter(label => label !== null);

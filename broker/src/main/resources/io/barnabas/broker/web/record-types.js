@@ -8,6 +8,7 @@
  * @property {string} [hex] with a blank between the bytes
  * @property {number} sizeBytes of the whole field
  * @property {boolean} cut whether this is only the beginning
+ * @property {{id: string, type: string | null, problem: string | null, decoded: Field | null}} [schema]
  */
 
 /**
@@ -40,6 +41,8 @@
  * @property {number} readBytes
  * @property {'bytes' | 'time' | null} stoppedBy
  * @property {boolean} skippedLarge
+ * @property {boolean} schemasPending whether the registry has not answered yet
+ * @property {number} undecoded the keys and values with a schema that were seen only as bytes
  * @property {number} partitionsWithoutLeader
  * @property {number} partitionsUnreadable
  * @property {number} partitionsPutOff

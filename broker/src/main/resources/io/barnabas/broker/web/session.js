@@ -11,10 +11,11 @@ export function session() {
  *
  * @param {string} url
  * @param {string} [method]
+ * @param {URLSearchParams} [body]
  */
-export function send(url, method = 'GET') {
+export function send(url, method = 'GET', body = undefined) {
   const known = session();
-  return fetch(url, {method, headers: {'X-Barnabas-Session': known?.token ?? 'none'}});
+  return fetch(url, {method, body, headers: {'X-Barnabas-Session': known?.token ?? 'none'}});
 }
 
 /**

@@ -91,7 +91,9 @@ export class Table {
 
   #cell(column, row) {
     const shown = column.show ? column.show(row) : column.value(row);
-    return element('td', {class: column.number ? 'number' : column.wide ? 'wide' : null}, shown ?? '–');
+    // A long name must not push the other columns out of sight.
+    const content = column.number || column.wide ? shown ?? '–' : element('div.bounded', {}, shown ?? '–');
+    return element('td', {class: column.number ? 'number' : column.wide ? 'wide' : null}, content);
   }
 
   #below(rows, wanted) {

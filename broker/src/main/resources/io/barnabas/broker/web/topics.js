@@ -7,6 +7,7 @@ import {ask} from './server.js';
 import {settings} from './settings.js';
 import {Table} from './table.js';
 import {tieringFacts, tieringNotice, tieringTable} from './tiering.js';
+import {topicActions, topicListActions} from './topic-actions.js';
 import {groups, rates} from './traffic.js';
 
 function state(topic) {
@@ -48,7 +49,7 @@ export function topicList() {
   const show = () => all && table.update(all.filter(topic => showsInternal || !topic.internal));
   return {
     title: 'Topics',
-    element: element('div', {}, element('h1', {}, 'Topics'), table.element),
+    element: element('div', {}, element('h1', {}, 'Topics'), topicListActions(), table.element),
     everyMs: 5_000,
     async refresh() {
       const {topics} = await ask('topics');
@@ -82,7 +83,7 @@ export function topic(name) {
   return {
     title: name,
     element: element('div', {},
-      element('h1', {}, element('a', {href: link(['topics'])}, 'Topics'), ' / ', name), facts, notice,
+      element('h1', {}, element('a', {href: link(['topics'])}, 'Topics'), ' / ', name), facts, notice, topicActions(name),
       element('nav.tabs', {'aria-label': 'About this topic'}, Object.entries(TABS).map(([key, title]) =>
         element('a', {href: link(['topics', name], {tab: key}), 'aria-current': key === tab ? 'page' : null}, title))),
       part.element),

@@ -1,6 +1,6 @@
 import {ask} from './server.js';
 
-const KEPT = 600;
+const KEPT_S = 15 * 60;
 const FIRST_LIMIT_MS = 0.016;
 
 /** The last measurements, oldest first, with times in seconds since 1970. A missing value is null. */
@@ -13,6 +13,14 @@ export let rates = null;
 export let groups = null;
 
 let before = null;
+
+/** Gets the time before this visit from the brokers. Call this before the first measurement. */
+export async function recall() {
+  const {samples} = await ask('history');
+  const points = samples.map(({ageMs, bytesIn, bytesOut, produceTimes, lag}) =>
+    ({at: (Date.now() - ageMs) / 1000, bytesIn, bytesOut, lag, median: quantile(produceTimes, 0.5), slow: quantile(produceTimes, 0.99)}));
+  history.push(...points.sort((one, other) => one.at - other.at));
+}
 
 /** Reads the counters of the brokers. Rates are known after the second call. */
 export async function measure() {
@@ -36,7 +44,7 @@ function keep(measured) {
     slow: quantile(measured.produceTimes, 0.99),
     lag: groups.groups.reduce((sum, group) => sum + group.lag, 0),
   });
-  if (history.length > KEPT) {
+  while (history[0].at < history.at(-1).at - KEPT_S) {
     history.shift();
   }
 }

@@ -9,6 +9,7 @@ import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;
 import org.junit.jupiter.api.Test;
 
+import static io.barnabas.broker.web.PageDecoder.DecodedRecord.NONE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,7 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RecordSearchTest {
     private static boolean finds(String typed, byte[] value) {
-        return new RecordSearch(typed, "all").findIn(new Record(0, 0, null, ByteBuffer.wrap(value), List.of())) != null;
+        return new RecordSearch(typed, "all").findIn(new Record(0, 0, null, ByteBuffer.wrap(value), List.of()), NONE)
+                != null;
     }
 
     private static String word(Random random, int length) {
@@ -61,10 +63,10 @@ class RecordSearchTest {
         var headers = List.of(Header.of("none", null), Header.of("h", "x".getBytes(UTF_8)));
         var record = new Record(0, 0, UTF_8.encode("kx"), UTF_8.encode("vx"), headers);
         for (String part : List.of("key", "value", "headers")) {
-            assertEquals(part, new RecordSearch("x", part).findIn(record));
+            assertEquals(part, new RecordSearch("x", part).findIn(record, NONE));
         }
-        assertEquals("headers", new RecordSearch("none", "all").findIn(record));
-        assertNull(new RecordSearch("k", "value").findIn(record));
+        assertEquals("headers", new RecordSearch("none", "all").findIn(record, NONE));
+        assertNull(new RecordSearch("k", "value").findIn(record, NONE));
         assertThrows(IllegalArgumentException.class, () -> new RecordSearch("x", "elsewhere"));
         assertThrows(
                 IllegalArgumentException.class,

@@ -159,7 +159,8 @@ public enum Product {
     /** As in the distribution, the libraries for S3 and schemas are not on the class path, where each jar takes a file descriptor. */
     boolean needs(String jar) {
         return !jar.replace(File.separatorChar, '/')
-                .matches(".*(org/apache/kafka|/awssdk/|/httpcomponents/(client5|core5)/|/reactivestreams/|/avro/|/squareup/|/jetbrains/|/networknt/).*");
+                .matches(
+                        ".*(org/apache/kafka|/awssdk/|/httpcomponents/(client5|core5)/|/reactivestreams/|/avro/|/squareup/|/jetbrains/|/networknt/).*");
     }
 
     /** Broker properties that every test needs. */

@@ -1,13 +1,13 @@
 package io.barnabas.broker.client;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.Optional;
-import java.nio.file.Path;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Optional;
 
 /**
  * Jars that the distribution keeps in a folder beside our own. Every start would open them if they were on the class
@@ -23,7 +23,9 @@ public record LibraryFolder(String name, Class<?> owner, String usingPackage) {
      * @param resource empty is returned unless the jars have it
      */
     public Optional<ClassLoader> open(String resource) throws IOException {
-        return besideOurJar().or(() -> Optional.of(owner.getClassLoader())).filter(found -> found.getResource(resource) != null);
+        return besideOurJar()
+                .or(() -> Optional.of(owner.getClassLoader()))
+                .filter(found -> found.getResource(resource) != null);
     }
 
     private Optional<ClassLoader> besideOurJar() throws IOException {

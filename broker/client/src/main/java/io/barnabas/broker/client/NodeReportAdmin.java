@@ -44,6 +44,11 @@ public record NodeReportAdmin(Client client) {
         return client.ask(new NodeReportRequest().onlyVoters(true));
     }
 
+    /** The last quarter of an hour of each broker that keeps it. */
+    public Collection<NodeReportResponse> history(Collection<Integer> brokers) {
+        return askEach(brokers, new NodeReportRequest().onlyHistory(true)).values();
+    }
+
     public int strayLogCount() {
         return askEach(client.brokerIds(), new NodeReportRequest().onlyStrayLogs(true)).values().stream()
                 .mapToInt(NodeReportResponse::strayLogs)

@@ -29,6 +29,11 @@ public final class RecordPartitioner {
         return new RecordPartitioner(FREE, false, runBytes);
     }
 
+    /** The partition that Kafka's Java producer chooses for a key. */
+    public static int ofKey(ByteBuffer key, int partitions) {
+        return KeyHash.partition(key, partitions);
+    }
+
     public static RecordPartitioner only(int partition) {
         return new RecordPartitioner(partition, false, 0);
     }

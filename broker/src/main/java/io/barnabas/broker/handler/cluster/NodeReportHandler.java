@@ -76,6 +76,15 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
                     ? strayLogs.get().thenApply(new NodeReportResponse()::strayLogs)
                     : CompletableFuture.completedFuture(new NodeReportResponse());
         }
+        if (request.onlyHistory()) {
+            // The totals include the topics that the client may not describe.
+            return CompletableFuture.completedFuture(new NodeReportResponse()
+                    .history(telemetry
+                            .history()
+                            .filter(any -> context.allowsOnClusterQuietly(AclOperation.DESCRIBE))
+                            .map(history -> history.report(nanos.getAsLong()))
+                            .orElse(List.of())));
+        }
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())
                 .elapsedMs((nanos.getAsLong() - beganNanos) / 1_000_000)

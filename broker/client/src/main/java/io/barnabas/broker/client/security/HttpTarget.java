@@ -1,15 +1,18 @@
 package io.barnabas.broker.client.security;
 
-import java.security.GeneralSecurityException;
-import java.net.HttpURLConnection;
-import javax.net.ssl.HttpsURLConnection;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.security.GeneralSecurityException;
 import java.util.Map;
+
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
+
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.text.TextReader;
-import java.net.URI;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**

@@ -11,11 +11,8 @@ import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.Map;
 
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
-import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.text.TextReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -57,7 +57,8 @@ final class ConsumeCommand {
                 call.out(),
                 call.wantsJson(),
                 call.has(KEYS),
-                call.number(MAX).map(Long::valueOf).orElse(Long.MAX_VALUE), decoding);
+                call.number(MAX).map(Long::valueOf).orElse(Long.MAX_VALUE),
+                decoding);
     }
 
     private static void options(OptionParser parser) {
@@ -73,14 +74,17 @@ final class ConsumeCommand {
         parser.acceptsAll(List.of("n", MAX), "ends after this many records")
                 .withRequiredArg()
                 .describedAs("N");
-        parser.accepts(LAST, "begins with the N newest records of all partitions together").withRequiredArg().describedAs("N");
+        parser.accepts(LAST, "begins with the N newest records of all partitions together")
+                .withRequiredArg()
+                .describedAs("N");
         parser.accepts(KEYS, "prints key, tab, value");
         parser.accepts(COMMITTED, "leaves out records of transactions that are open or were aborted");
         SchemaOptions.ofConsume(parser);
     }
 
     private static void run(Call call) throws IOException {
-        var decoding = new DecodingReport(new SchemaOptions(call).decoder(), call.streams().err());
+        var decoding = new DecodingReport(
+                new SchemaOptions(call).decoder(), call.streams().err());
         // The JVM waits until the group has been left and everything is written.
         try (var interruption = new Interruption()) {
             new ConsumeCommand(call, interruption, decoding).consume();
@@ -178,19 +182,23 @@ final class ConsumeCommand {
     private void printNewest() {
         int count = call.number(LAST).orElseThrow();
         if (call.has(GROUP) || call.has(FROM) || count < 0 || count > NewestRecords.MAX_COUNT) {
-            throw new IllegalArgumentException("--last needs a number from 0 to " + NewestRecords.MAX_COUNT + ", and neither --from nor --group.");
+            throw new IllegalArgumentException(
+                    "--last needs a number from 0 to " + NewestRecords.MAX_COUNT + ", and neither --from nor --group.");
         }
         var partitions = partitions();
-        var stableEnds = call.topics().offsetsOrErrors(partitions, Topics.LATEST, call.has(COMMITTED)).orThrow("The end of");
+        var stableEnds = call.topics()
+                .offsetsOrErrors(partitions, Topics.LATEST, call.has(COMMITTED))
+                .orThrow("The end of");
         var starts = call.topics().offsets(partitions, Topics.EARLIEST);
         var newest = new NewestRecords(reader, count, (partition, end, sink) -> {
-            if (interruption.requested() || reader.hasReached(partition, end)) {
-                return false;
-            }
-            requireAnswers(List.of(partition));
-            reader.poll(WAIT_MS, sink);
-            return true;
-        }).between(starts, stableEnds);
+                    if (interruption.requested() || reader.hasReached(partition, end)) {
+                        return false;
+                    }
+                    requireAnswers(List.of(partition));
+                    reader.poll(WAIT_MS, sink);
+                    return true;
+                })
+                .between(starts, stableEnds);
         if (!interruption.requested()) {
             newest.forEach(found -> printer.accept(found.partition(), found.record(), found.type()));
             printer.flush();

@@ -1,13 +1,13 @@
 package io.barnabas.broker.tool.command;
 
-import io.barnabas.broker.client.schema.DecodedPart;
-import java.util.Optional;
 import java.io.PrintStream;
+import java.util.Optional;
+
+import io.barnabas.broker.client.schema.DecodedPart;
 import io.barnabas.broker.client.schema.RecordDecoder;
 import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.TopicPartition;
-
 import io.barnabas.protocol.record.Record;
 
 /** Decodes for {@code consume}, and says on the standard error what stays undecoded. */
@@ -32,7 +32,8 @@ final class DecodingReport {
                 err.println(place + " is not decoded. " + Table.visible(found.problem()));
             } else if (found.problem() == null && !hasNamedId) {
                 hasNamedId = true;
-                err.println(place + " seems to have the schema id " + found.schemaId() + ". --schema-registry URL decodes it.");
+                err.println(place + " seems to have the schema id " + found.schemaId()
+                        + ". --schema-registry URL decodes it.");
             }
         });
         return decoded;

@@ -1,24 +1,20 @@
 package io.barnabas.broker.tool.command;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.AnyGroupOffsets;
 import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.GroupDescription;
-import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.client.ShareGroupOffsets;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 import joptsimple.OptionParser;
 
@@ -124,13 +120,11 @@ final class GroupCommands {
         var offsets = Position.isOffset(to)
                 ? reset.toOffset(Position.offset(to))
                 : reset.toTime(Position.time(to, call.client().clock()));
-        Map<TopicPartition, Long> before;
-        try {
-            before = move(call, call.words().get(0), offsets);
-        } catch (ApiException e) {
-            throw e.error() == ErrorCode.UNKNOWN_MEMBER_ID || e.error() == ErrorCode.NON_EMPTY_GROUP
-                    ? new ApiException(e.error(), "The group has members. Stop them first.")
-                    : e;
+        var group =
+                new AnyGroupOffsets(call.client(), call.topics(), call.words().get(0));
+        var before = group.current();
+        if (call.has(EXECUTE)) {
+            group.move(offsets);
         }
         var table = new Table("topic", "partition", "before", "after");
         offsets.forEach((partition, offset) ->
@@ -140,25 +134,6 @@ final class GroupCommands {
             call.out().flush();
             call.streams().err().println("Nothing was changed: add --execute to do it.");
         }
-    }
-
-    /** Returns the offsets that a group had, and changes them if the user has asked for that. */
-    private static Map<TopicPartition, Long> move(Call call, String id, Map<TopicPartition, Long> offsets) {
-        if (new AnyGroups(call.client()).isShareGroup(id)) {
-            var group = new ShareGroupOffsets(call.client(), id);
-            Map<TopicPartition, Long> before = new HashMap<>();
-            group.stored().forEach((partition, stored) -> before.put(partition, stored.start()));
-            if (call.has(EXECUTE)) {
-                group.alter(offsets);
-            }
-            return before;
-        }
-        var group = new GroupOffsets(call.client(), call.topics(), id);
-        var before = group.committed();
-        if (call.has(EXECUTE)) {
-            group.commit(offsets);
-        }
-        return before;
     }
 
     private static void delete(Call call) {

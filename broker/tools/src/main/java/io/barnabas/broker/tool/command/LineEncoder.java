@@ -2,15 +2,18 @@ package io.barnabas.broker.tool.command;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import io.barnabas.broker.tool.terminal.LineFeed;
 import java.util.Optional;
-import io.barnabas.broker.tool.terminal.RecordLines;
+
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.tool.terminal.LineFeed;
+import io.barnabas.broker.tool.terminal.RecordLines;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Encodes the JSON in the lines of {@code produce}. The word null stands for a missing key or a tombstone. */
-record LineEncoder(Optional<SchemaOptions.PartEncoder> keys, SchemaOptions.PartEncoder values) implements LineFeed.LineFilter {
+record LineEncoder(Optional<SchemaOptions.PartEncoder> keys, SchemaOptions.PartEncoder values)
+        implements LineFeed.LineFilter {
     @Override
     public Optional<RecordLines.Line> apply(RecordLines.Line line) {
         try {

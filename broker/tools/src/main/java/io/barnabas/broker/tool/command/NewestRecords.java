@@ -1,17 +1,17 @@
 package io.barnabas.broker.tool.command;
 
-import java.util.ArrayDeque;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Deque;
-import io.barnabas.protocol.record.Header;
 import java.util.List;
 import java.util.Map;
-import io.barnabas.broker.client.PartitionReader;
-import io.barnabas.protocol.record.TimestampType;
-import io.barnabas.protocol.TopicPartition;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;
+import io.barnabas.protocol.record.TimestampType;
 
 /**
  * Finds the newest records of some partitions, by their timestamps, and in the order of the offsets within each. Markers
@@ -70,18 +70,25 @@ record NewestRecords(PartitionReader reader, int count, ReadStep readsOn) {
 
     /** A record would keep the whole response in memory. */
     private static Record copy(Record record) {
-        var headers = record.headers().stream().map(header -> new Header(copy(header.key()), copy(header.value()))).toList();
+        var headers = record.headers().stream()
+                .map(header -> new Header(copy(header.key()), copy(header.value())))
+                .toList();
         return new Record(record.offset(), record.timestamp(), copy(record.key()), copy(record.value()), headers);
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {
-        return bytes == null ? null : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+        return bytes == null
+                ? null
+                : ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     }
 
     private Deque<Found> merge(Deque<Found> one, Deque<Found> other) {
         Deque<Found> merged = new ArrayDeque<>();
         while (merged.size() < count && !(one.isEmpty() && other.isEmpty())) {
-            boolean takesOne = other.isEmpty() || (!one.isEmpty() && one.getLast().record.timestamp() > other.getLast().record.timestamp());
+            boolean takesOne = other.isEmpty()
+                    || (!one.isEmpty()
+                            && one.getLast().record.timestamp()
+                                    > other.getLast().record.timestamp());
             merged.addFirst((takesOne ? one : other).removeLast());
         }
         return merged;

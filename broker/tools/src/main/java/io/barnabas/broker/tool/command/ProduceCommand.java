@@ -1,15 +1,14 @@
 package io.barnabas.broker.tool.command;
 
-import java.nio.file.Files;
-import java.util.Optional;
-import java.nio.file.Path;
-
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -90,8 +89,11 @@ final class ProduceCommand {
         boolean fromFile = call.words().size() > 1 && !call.words().get(1).equals("-");
         var schemas = new SchemaOptions(call);
         var keys = schemas.keyEncoder(call.has(KEY_SEPARATOR));
-        var encoder = schemas.valueEncoder(call.words().get(0)).<LineFeed.LineFilter>map(values -> new LineEncoder(keys, values));
-        if (encoder.isPresent() && fromFile && Files.isRegularFile(Path.of(call.words().get(1)))) {
+        var encoder = schemas.valueEncoder(call.words().get(0))
+                .<LineFeed.LineFilter>map(values -> new LineEncoder(keys, values));
+        if (encoder.isPresent()
+                && fromFile
+                && Files.isRegularFile(Path.of(call.words().get(1)))) {
             check(call, format, encoder.get());
         }
         try (InputStream in = fromFile

@@ -1,8 +1,5 @@
 package io.barnabas.broker.tool.command;
 
-import io.barnabas.broker.client.schema.DecodedPart;
-import io.barnabas.broker.client.schema.RecordPart;
-
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -11,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.schema.DecodedPart;
+import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.Header;
@@ -67,7 +66,10 @@ final class RecordPrinter implements PartitionReader.Sink {
     }
 
     private void write(TopicPartition partition, Record record, RecordPart part) {
-        write(decoding.decode(partition, record, part).map(DecodedPart::json).map(UTF_8::encode).orElse(part.of(record)));
+        write(decoding.decode(partition, record, part)
+                .map(DecodedPart::json)
+                .map(UTF_8::encode)
+                .orElse(part.of(record)));
     }
 
     private void write(ByteBuffer bytes) {

@@ -1,15 +1,17 @@
 package io.barnabas.broker.tool.command;
 
-import java.nio.file.Files;
-import java.util.HashSet;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import joptsimple.OptionParser;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 import io.barnabas.broker.client.schema.RecordDecoder;
 import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.client.schema.RegistryClient;
@@ -19,10 +21,9 @@ import io.barnabas.broker.client.schema.SchemaLibraries;
 import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
-import java.util.Set;
-import java.util.stream.Stream;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.terminal.TextFile;
+import joptsimple.OptionParser;
 
 /** The options with which {@code produce} and {@code consume} use schemas. */
 final class SchemaOptions {
@@ -33,7 +34,8 @@ final class SchemaOptions {
     private static final String SUBJECT = "subject";
     private static final String KEY_SUBJECT = "key-subject";
     private static final String NO_PATH = "no-message-path";
-    private static final Pattern IMPORT = Pattern.compile("(?m)(?:^|;)\\s*import\\s+(?:public\\s+|weak\\s+)?[\"']([^\"']+)[\"']");
+    private static final Pattern IMPORT =
+            Pattern.compile("(?m)(?:^|;)\\s*import\\s+(?:public\\s+|weak\\s+)?[\"']([^\"']+)[\"']");
 
     private final Call call;
     private final Optional<SchemaRegistry> registry;
@@ -48,31 +50,49 @@ final class SchemaOptions {
         if (call.has(AVRO) && call.has(PROTO)) {
             throw new IllegalArgumentException("Give either --" + AVRO + " or --" + PROTO + ".");
         }
-        registry = call.value(REGISTRY).map(urls -> new RegistryClient(urls, call.clientFile().values())).map(client -> new SchemaRegistry(() -> client));
+        registry = call.value(REGISTRY)
+                .map(urls -> new RegistryClient(urls, call.clientFile().values()))
+                .map(client -> new SchemaRegistry(() -> client));
     }
 
     static void ofConsume(OptionParser parser) {
-        parser.accepts(REGISTRY, "decodes keys and values to JSON; the client file has its credentials").withRequiredArg().describedAs("URL");
+        parser.accepts(REGISTRY, "decodes keys and values to JSON; the client file has its credentials")
+                .withRequiredArg()
+                .describedAs("URL");
         ofFiles(parser, "decodes");
     }
 
     static void ofProduce(OptionParser parser) {
-        parser.accepts(REGISTRY, "encodes each line, which is JSON, with the latest schema of a subject").withRequiredArg().describedAs("URL");
-        parser.accepts(SUBJECT, "the subject of the values; TOPIC-value if not given").withRequiredArg().describedAs("NAME");
-        parser.accepts(KEY_SUBJECT, "encodes the keys too, with this subject").withRequiredArg().describedAs("NAME");
+        parser.accepts(REGISTRY, "encodes each line, which is JSON, with the latest schema of a subject")
+                .withRequiredArg()
+                .describedAs("URL");
+        parser.accepts(SUBJECT, "the subject of the values; TOPIC-value if not given")
+                .withRequiredArg()
+                .describedAs("NAME");
+        parser.accepts(KEY_SUBJECT, "encodes the keys too, with this subject")
+                .withRequiredArg()
+                .describedAs("NAME");
         parser.accepts(NO_PATH, "leaves out the path of a Protobuf message, as the serializer of KafkaJS does");
         ofFiles(parser, "encodes");
     }
 
     private static void ofFiles(OptionParser parser, String verb) {
-        parser.accepts(AVRO, verb + " the values with this Avro schema").withRequiredArg().describedAs("FILE");
-        parser.accepts(PROTO, verb + " the values with this Protobuf schema").withRequiredArg().describedAs("FILE");
-        parser.accepts(MESSAGE, "the Protobuf message, if it is not the first").withRequiredArg().describedAs("NAME");
+        parser.accepts(AVRO, verb + " the values with this Avro schema")
+                .withRequiredArg()
+                .describedAs("FILE");
+        parser.accepts(PROTO, verb + " the values with this Protobuf schema")
+                .withRequiredArg()
+                .describedAs("FILE");
+        parser.accepts(MESSAGE, "the Protobuf message, if it is not the first")
+                .withRequiredArg()
+                .describedAs("NAME");
     }
 
     RecordDecoder decoder() throws IOException {
         require(MESSAGE, call.has(PROTO), PROTO);
-        var decoder = registry.map(known -> RecordDecoder.through(id -> known.byId(id).await().codec())).orElse(RecordDecoder.WITHOUT_REGISTRY);
+        var decoder = registry.map(known ->
+                        RecordDecoder.through(id -> known.byId(id).await().codec()))
+                .orElse(RecordDecoder.WITHOUT_REGISTRY);
         return ofFile().map(decoder::withValuesOf).orElse(decoder);
     }
 
@@ -87,7 +107,9 @@ final class SchemaOptions {
         if (call.has(AVRO) || call.has(PROTO)) {
             throw new IllegalArgumentException("Take the schema either from --" + REGISTRY + " or from a file.");
         }
-        return Optional.of(ofSubject(call.value(SUBJECT).orElse(RecordPart.VALUE.subject(topic)), call.value(MESSAGE).orElse(null)));
+        return Optional.of(ofSubject(
+                call.value(SUBJECT).orElse(RecordPart.VALUE.subject(topic)),
+                call.value(MESSAGE).orElse(null)));
     }
 
     Optional<PartEncoder> keyEncoder(boolean hasKeys) {
@@ -117,7 +139,8 @@ final class SchemaOptions {
             addImports(Path.of(name.get()).toAbsolutePath().getParent(), text, new HashSet<>(), imports);
         }
         try {
-            return Optional.of(SchemaLibraries.parse(new SchemaSource(call.has(AVRO) ? SchemaType.AVRO : SchemaType.PROTOBUF, text, imports))
+            return Optional.of(SchemaLibraries.parse(
+                            new SchemaSource(call.has(AVRO) ? SchemaType.AVRO : SchemaType.PROTOBUF, text, imports))
                     .ofMessage(call.value(MESSAGE).orElse(null), false));
         } catch (SchemaException e) {
             throw new IOException(name.get() + ": " + Table.visible(e.getMessage()), e);
@@ -125,10 +148,14 @@ final class SchemaOptions {
     }
 
     /** An import is relative to the root of the project, which is the file's folder or one above it. */
-    private static void addImports(Path folder, String text, Set<String> seen, Map<String, String> texts) throws IOException {
+    private static void addImports(Path folder, String text, Set<String> seen, Map<String, String> texts)
+            throws IOException {
         for (var imports = IMPORT.matcher(text); imports.find(); ) {
             var name = imports.group(1);
-            var file = Stream.iterate(folder, Objects::nonNull, Path::getParent).map(root -> root.resolve(name)).filter(Files::isRegularFile).findFirst();
+            var file = Stream.iterate(folder, Objects::nonNull, Path::getParent)
+                    .map(root -> root.resolve(name))
+                    .filter(Files::isRegularFile)
+                    .findFirst();
             if (file.isPresent() && seen.add(name)) {
                 if (seen.size() > SchemaSource.MAX_REFERENCES) {
                     throw new IOException("A schema may import " + SchemaSource.MAX_REFERENCES + " files.");

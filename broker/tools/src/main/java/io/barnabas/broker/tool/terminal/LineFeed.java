@@ -1,9 +1,8 @@
 package io.barnabas.broker.tool.terminal;
 
-import java.util.Optional;
-
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 
@@ -49,7 +48,8 @@ public final class LineFeed {
     }
 
     /** The same, through a filter. */
-    public static void copy(RecordLines lines, LineFilter filter, TopicWriter writer, BooleanSupplier goesOn) throws IOException {
+    public static void copy(RecordLines lines, LineFilter filter, TopicWriter writer, BooleanSupplier goesOn)
+            throws IOException {
         try (var interruption = new Interruption()) {
             try (lines) {
                 while (goesOn.getAsBoolean() && await(lines, writer, interruption)) {
@@ -57,7 +57,8 @@ public final class LineFeed {
                     if (line == null) {
                         return;
                     }
-                    filter.apply(line).ifPresent(kept -> writer.add(kept.number(), kept.key(), kept.value(), kept.headers()));
+                    filter.apply(line)
+                            .ifPresent(kept -> writer.add(kept.number(), kept.key(), kept.value(), kept.headers()));
                 }
             } finally {
                 writer.flush();

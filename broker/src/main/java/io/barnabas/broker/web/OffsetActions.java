@@ -1,0 +1,73 @@
+package io.barnabas.broker.web;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import io.barnabas.broker.client.AnyGroupOffsets;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.OffsetReset;
+import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.protocol.TopicPartition;
+
+/** Resets and deletes the offsets of a group in one topic. */
+final class OffsetActions {
+    private OffsetActions() {}
+
+    /**
+     * Changes nothing. The parameter {@code to} is beginning, end, offset or time, with the number in {@code at}; without
+     * it, only the present offsets are told. Offsets are texts, because JavaScript rounds large numbers.
+     */
+    static Object preview(Parameters parameters, Client client) {
+        var topics = new Topics(client);
+        var partitions = new TreeSet<>(PartitionAdmin.partitionsOf(List.of(topics.existing(parameters.text("topic")))));
+        var before = new AnyGroupOffsets(client, topics, parameters.text("group")).current();
+        var warnings = new ArrayList<String>();
+        var after = parameters
+                .filled("to")
+                .map(to -> {
+                    var reset = new OffsetReset(topics, partitions, warnings::add);
+                    return switch (to) {
+                        case "beginning" -> reset.toTime(Topics.EARLIEST);
+                        case "end" -> reset.toTime(Topics.LATEST);
+                        case "offset" -> reset.toOffset(parameters.number("at", Long.MAX_VALUE));
+                        case "time" -> reset.toTime(parameters.number("at", Long.MAX_VALUE));
+                        default ->
+                            throw new IllegalArgumentException(
+                                    "The parameter to must be beginning, end, offset or time.");
+                    };
+                })
+                .orElse(Map.of());
+        var rows = partitions.stream()
+                .map(partition -> Answer.of(
+                        "partition", partition.partition(),
+                        "before", Objects.toString(before.get(partition), null),
+                        "after", Objects.toString(after.get(partition), null)));
+        return Answer.of("partitions", rows.toList(), "warnings", warnings);
+    }
+
+    /** Takes the lines PARTITION=OFFSET of the preview, so that it does what was shown although the topic has grown. */
+    static String reset(Parameters form, Client client) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        for (var pair : form.pairs("offsets")) {
+            int partition = (int) Parameters.number("A partition", pair.getKey(), Integer.MAX_VALUE);
+            offsets.put(
+                    new TopicPartition(form.text("topic"), partition),
+                    Parameters.number("An offset", pair.getValue(), Long.MAX_VALUE));
+        }
+        if (offsets.isEmpty()) {
+            throw new IllegalArgumentException("The form has no offsets.");
+        }
+        new AnyGroupOffsets(client, new Topics(client), form.text("group")).move(offsets);
+        return "Reset the offsets in " + form.text("topic") + ".";
+    }
+
+    static String delete(Parameters form, Client client) {
+        new AnyGroupOffsets(client, new Topics(client), form.text("group")).delete(form.text("topic"));
+        return "Deleted the offsets in " + form.text("topic") + ".";
+    }
+}

@@ -1,0 +1,102 @@
+package io.barnabas.broker.web;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The changes that a visitor can ask for. The brokers decide by the visitor's ACLs; this class guards and logs. */
+final class PageActions {
+    static final String PATH = "/api/actions/";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PageActions.class);
+    private static final int MAX_LOGGED_CHARS = 500;
+    /** The content of a record is never logged. */
+    private static final List<String> LOGGED =
+            List.of("group", "topic", "partition", "partitions", "replicas", "configs", "offsets");
+
+    private static final Map<String, Action> ALL = Map.of(
+            "write-record", new Action(RecordWriting::write, false),
+            "create-topic", new Action(TopicActions::create, false),
+            "grow-topic", new Action(TopicActions::grow, true),
+            "configure-topic", new Action(TopicActions::configure, true),
+            "delete-topic", new Action(TopicActions::delete, true),
+            "reset-offsets", new Action(OffsetActions::reset, true),
+            "delete-offsets", new Action(OffsetActions::delete, true));
+
+    /**
+     * @param change returns a sentence about what it has done
+     * @param isFinal whether it may not be undone, so that the form must repeat the topic's name as {@code confirm}
+     */
+    private record Action(BiFunction<Parameters, Client, String> change, boolean isFinal) {}
+
+    private PageActions() {}
+
+    /** Why a request may change nothing; empty if the brokers should decide. */
+    static Optional<String> refusal(HttpCall call, RecordReaders actors) {
+        if (!actors.include(call)) {
+            return Optional.of((actors == RecordReaders.NONE
+                            ? "Actions are off."
+                            : "Actions are only for visitors on the node's machine.")
+                    + " See " + PageSettings.ACTIONS + ".");
+        }
+        return isFromThisPage(call) ? Optional.empty() : Optional.of("Only this page may ask for an action.");
+    }
+
+    /** A browser lets another site send the header only after a preflight, which is never granted. */
+    private static boolean isFromThisPage(HttpCall call) {
+        var site = call.header("Sec-Fetch-Site");
+        var origin = call.header("Origin");
+        return call.header(VisitorAuthenticator.SESSION) != null
+                && (site != null
+                        ? site.equals("same-origin")
+                        : origin == null
+                                || origin.replaceFirst("^https?://", "").equalsIgnoreCase(call.header("Host")));
+    }
+
+    /** @param visitor for the log */
+    static Object run(HttpCall call, String visitor, Parameters form, Client client) {
+        var name = call.uri().getPath().substring(PATH.length());
+        var action = ALL.get(name);
+        if (action == null) {
+            throw new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "There is no such action.");
+        }
+        if (action.isFinal && !form.text("topic").equals(form.values().get("confirm"))) {
+            throw new IllegalArgumentException("This cannot be undone, so confirm must have the name of the topic.");
+        }
+        var outcome = "failed";
+        try {
+            var done = action.change.apply(form, client);
+            outcome = "done";
+            return Answer.of("done", done);
+        } catch (ApiException e) {
+            outcome = "failed with " + e.error();
+            throw e;
+        } finally {
+            LOG.info(
+                    "Action {} on the web UI by {} from {}: {}; {}",
+                    name,
+                    shortened(visitor),
+                    call.from().getAddress().getHostAddress(),
+                    outcome,
+                    LOGGED.stream()
+                            .filter(key -> form.filled(key).isPresent())
+                            .map(key -> key + "=" + shortened(form.text(key)))
+                            .collect(Collectors.joining(", ")));
+        }
+    }
+
+    private static String shortened(String text) {
+        return TerminalEscapes.name(
+                text.length() > MAX_LOGGED_CHARS ? text.substring(0, MAX_LOGGED_CHARS) + "..." : text);
+    }
+}

@@ -1,0 +1,82 @@
+package io.barnabas.broker.web;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.client.schema.DecodedPart;
+import io.barnabas.broker.client.schema.RecordDecoder;
+import io.barnabas.broker.client.schema.RecordPart;
+import io.barnabas.broker.client.schema.SchemaCodec;
+import io.barnabas.broker.client.schema.SchemaException;
+import io.barnabas.broker.client.schema.SchemaRegistry;
+import io.barnabas.protocol.record.Record;
+
+/**
+ * Decodes the records of one HTTP request. It waits for the registry only for a moment, because the request holds one
+ * of the page's turns. The browser asks again while schemas are pending.
+ */
+final class PageDecoder {
+    private static final long WAIT_MS = 500;
+    /** A producer can give each record another id. */
+    private static final int MAX_LOOKUPS = 20;
+    /** A few bytes can take long to decode, and the budget of a page is checked only between batches. */
+    private static final long DECODING_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private final RecordDecoder decoder;
+    private final Map<String, SchemaRegistry.Lookup> lookups = new HashMap<>();
+    private final long beganNanos = System.nanoTime();
+    private int newLookups;
+    private boolean hasWaited;
+    private boolean isPending;
+    private long undecoded;
+
+    /** The key and the value of a record; each is null if it has no schema. */
+    record DecodedRecord(DecodedPart key, DecodedPart value) {
+        static final DecodedRecord NONE = new DecodedRecord(null, null);
+    }
+
+    PageDecoder(Parameters parameters) {
+        decoder = parameters
+                .schemas()
+                .map(registry -> RecordDecoder.through(id -> codec(registry, id)))
+                .orElse(RecordDecoder.WITHOUT_REGISTRY);
+    }
+
+    private SchemaCodec codec(SchemaRegistry registry, String id) {
+        if (System.nanoTime() - beganNanos > DECODING_NANOS) {
+            throw new SchemaException("This page had no time left to decode it. Open the record.");
+        }
+        if (!lookups.containsKey(id)) {
+            if (registry.isNew(id) && ++newLookups > MAX_LOOKUPS) {
+                throw new SchemaException("A page looks up " + MAX_LOOKUPS + " new schemas at most. Open the record.");
+            }
+            lookups.put(id, registry.byId(id));
+        }
+        var schema = lookups.get(id).await(hasWaited ? 0 : WAIT_MS);
+        hasWaited |= System.nanoTime() - beganNanos > TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+        isPending |= schema.isEmpty();
+        return schema.orElseThrow(() -> new SchemaException("The registry has not answered yet."))
+                .codec();
+    }
+
+    DecodedRecord decode(Record record) {
+        return new DecodedRecord(decode(record, RecordPart.KEY), decode(record, RecordPart.VALUE));
+    }
+
+    private DecodedPart decode(Record record, RecordPart part) {
+        var decoded = decoder.decode(record, part).orElse(null);
+        undecoded += decoded != null && decoded.json() == null ? 1 : 0;
+        return decoded;
+    }
+
+    /** Whether a lookup was still under way. */
+    boolean isPending() {
+        return isPending;
+    }
+
+    /** How many keys and values with a schema a search could see only as bytes. */
+    long undecoded() {
+        return undecoded;
+    }
+}

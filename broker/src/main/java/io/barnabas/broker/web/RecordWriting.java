@@ -1,0 +1,75 @@
+package io.barnabas.broker.web;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.RecordPartitioner;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.schema.RecordPart;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.record.Header;
+import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.protocol.wire.RecordBytes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Writes the record of a form. A key or value that is missing is null. */
+final class RecordWriting {
+    private static final long REGISTRY_MS = 2_000;
+
+    private RecordWriting() {}
+
+    /** {@code keyAs=schema} and {@code valueAs=schema} encode JSON with the topic's own subjects. */
+    static String write(Parameters form, Client client) {
+        var topic = new Topics(client).existing(form.text("topic"));
+        requireWrite(client, topic.name());
+        var key = content(form, RecordPart.KEY);
+        var value = content(form, RecordPart.VALUE);
+        var headers = form.pairs("headers").stream()
+                .map(pair -> Header.of(pair.getKey(), pair.getValue().getBytes(UTF_8)))
+                .toList();
+        int count = topic.partitions().size();
+        int partition = form.filled("partition").isPresent()
+                ? (int) form.number("partition", count - 1)
+                : key == null ? ThreadLocalRandom.current().nextInt(count) : RecordPartitioner.ofKey(key, count);
+        var batch = new RecordBatchBuilder()
+                .append(client.clock().wallClockMs(), key, value, headers)
+                .build();
+        var result = client.partitions()
+                .knowing(List.of(topic))
+                .append(new TopicPartition(topic.name(), partition), RecordBytes.of(batch));
+        Client.check(result.errorCode(), result.errorMessage());
+        return "Wrote offset " + result.baseOffset() + " of partition " + partition + ".";
+    }
+
+    /** Before any schema is asked for, whose fields an error would name. */
+    private static void requireWrite(Client client, String topic) {
+        int rights = client.metadataWithRights(List.of(topic)).topics().get(0).topicAuthorizedOperations();
+        if (rights != Integer.MIN_VALUE && (rights & (1 << AclOperation.WRITE.code())) == 0) {
+            throw new ApiException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED, "To write to " + topic + ", you need WRITE on the topic.");
+        }
+    }
+
+    private static ByteBuffer content(Parameters form, RecordPart part) {
+        if (!form.has(part.word())) {
+            return null;
+        }
+        var text = form.text(part.word());
+        if (!form.filled(part.word() + "As").orElse("text").equals("schema")) {
+            return UTF_8.encode(text);
+        }
+        var schema = form.schemas()
+                .orElseThrow(() -> new IllegalArgumentException("This node has no schema.registry.url."))
+                .latest(part.subject(form.text("topic")))
+                .await(REGISTRY_MS)
+                .orElseThrow(() ->
+                        new IllegalArgumentException("The registry has not answered in time. Nothing was written."));
+        return ByteBuffer.wrap(schema.encode(text));
+    }
+}
