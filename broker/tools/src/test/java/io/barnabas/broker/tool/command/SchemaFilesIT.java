@@ -1,0 +1,118 @@
+package io.barnabas.broker.tool.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.tier.TieredTopics;
+import io.barnabas.broker.tool.command.MirrorPair.End;
+import io.barnabas.storage.testing.Wait;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** {@code produce} and {@code consume} with schemas from files, and {@code consume --last}. */
+class SchemaFilesIT {
+    private static final String ORDER = "{\"id\":9007199254740993,\"customer\":{\"name\":\"Ada\"}}";
+
+    @TempDir
+    static Path home;
+
+    private static End node;
+    private static TieredTopics topics;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = End.start(home.resolve("logs"), MirrorPair.SOURCE_ID, Map.of());
+        topics = new TieredTopics(node.servers());
+    }
+
+    @AfterAll
+    static void stop() {
+        topics.close();
+        node.close();
+    }
+
+    private static Path file(String name, String text) throws IOException {
+        Files.createDirectories(home.resolve(name).getParent());
+        return Files.writeString(home.resolve(name), text);
+    }
+
+    private static String avro() throws IOException {
+        return " --avro-schema " + file("order.avsc", """
+                {"type":"record","name":"Order","fields":[{"name":"id","type":"long"},
+                 {"name":"customer","type":{"type":"record","name":"Customer","fields":[{"name":"name","type":"string"}]}}]}""");
+    }
+
+    @Test
+    void linesComeBackThroughAvroAndProtobuf() throws Exception {
+        file("shop/customer.proto", "syntax = \"proto3\"; package shop; message Customer { string name = 1; }");
+        var proto = " --message Order --proto " + file("shop/order.proto", """
+                syntax = "proto3";
+                package shop;
+                import "shop/customer.proto";
+                message Other {}
+                message Order { int64 id = 1; Customer customer = 2; }""");
+        var lines = file("orders.json", ORDER + "\r\n\nnull\n");
+        for (var schema : Map.of("avro", avro(), "proto", proto).entrySet()) {
+            node.done("produce " + schema.getKey() + " " + lines + schema.getValue());
+            assertEquals(
+                    ORDER + "\nnull\n",
+                    node.run("consume " + schema.getKey() + schema.getValue()).out());
+            assertHas(node.done("consume --json " + schema.getKey() + schema.getValue()), "\"value\":" + ORDER);
+        }
+    }
+
+    @Test
+    void aFileWithAWrongLineIsNotWrittenAtAll() throws Exception {
+        topics.create("wrong", Map.of());
+        var lines = file("wrong.json", ORDER + "\n" + ORDER.replace("\"Ada\"", "7") + "\n");
+        node.refuses("produce wrong " + lines + avro(), "Line 2: The field customer.name must be a string, not 7.");
+        assertEquals(List.of(), topics.keys("wrong"));
+    }
+
+    @Test
+    void whatIsNotDecodedIsPrintedWithItsReasonOrItsId() throws Exception {
+        var framed = "\0\0\0\0*text";
+        node.write("framed", framed + "\n");
+
+        var plain = node.run("consume framed");
+        assertEquals(List.of(0, framed + "\n"), List.of(plain.code(), plain.out()));
+        assertHas(plain.err(), "schema id 42");
+        var decoded = node.run("consume framed" + avro());
+        assertEquals(List.of(2, framed + "\n"), List.of(decoded.code(), decoded.out()));
+        assertHas(decoded.err(), "offset 0 of framed-0 is not decoded. The data does not fit");
+    }
+
+    @Test
+    void theNewestRecordsAreThoseOfAllPartitionsBehindMarkersAndAbortedRecords() throws Exception {
+        topics.create(new NewTopic("newest", 3, (short) 1));
+        long nowMs = System.currentTimeMillis();
+        try (var producer = topics.producer("transactional.id", "newest")) {
+            producer.initTransactions();
+            for (int i = 0; i < 10; i++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("newest", i % 2, nowMs + i, null, Integer.toString(i)))
+                        .get();
+                if (i < 7) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+        assertEquals("7\n8\n9\n", node.run("consume newest --last 3").out());
+        Wait.until(() -> node.run("consume newest --last 3 --committed").out().equals("4\n5\n6\n"));
+        assertEquals("6\n8\n", node.run("consume newest --last 2 --partition 0").out());
+        assertEquals(10, node.run("consume newest --last 50").out().lines().count());
+        node.refuses("consume newest --last 3 --from end", "neither --from nor --group");
+    }
+}
