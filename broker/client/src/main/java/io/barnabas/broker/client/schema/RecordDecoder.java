@@ -1,7 +1,7 @@
 package io.barnabas.broker.client.schema;
 
-import java.util.function.Function;
 import java.util.Optional;
+import java.util.function.Function;
 
 import io.barnabas.protocol.record.Record;
 
@@ -15,7 +15,11 @@ public interface RecordDecoder {
     /** Empty if this part has no schema. */
     Optional<DecodedPart> decode(Record record, RecordPart part);
 
-    /** @param schemas returns the codec for an id, or throws {@link SchemaException} */
+    /**
+     * Decodes what has a frame.
+     *
+     * @param schemas returns the codec for an id, or throws {@link SchemaException}
+     */
     static RecordDecoder through(Function<String, SchemaCodec> schemas) {
         return (record, part) -> SchemaFrame.of(record, part).flatMap(frame -> {
             DecodedPart decoded;

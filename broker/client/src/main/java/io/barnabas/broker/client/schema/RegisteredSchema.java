@@ -4,6 +4,9 @@ package io.barnabas.broker.client.schema;
 public record RegisteredSchema(int id, SchemaCodec codec) {
     /** Returns the bytes of a key or value, with the id before them. */
     public byte[] encode(String json) {
+        if (id <= 0) {
+            throw new SchemaException("The registry has told no number for this schema.");
+        }
         return SchemaFrame.framed(id, codec.encode(json));
     }
 

@@ -1,33 +1,39 @@
 package io.barnabas.broker.client.schema;
 
-import java.util.Base64;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.barnabas.broker.client.security.HttpTarget;
-import java.net.HttpURLConnection;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLSocketFactory;
-import io.barnabas.broker.client.security.SecuritySettings;
 import java.util.Set;
-import io.barnabas.broker.client.security.SettingsException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.URLEncoder;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
+import javax.net.ssl.SSLSocketFactory;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.barnabas.broker.client.security.HttpTarget;
+import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.client.security.SettingsException;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads schemas from a registry with Confluent's API. Its methods block. For one thread. */
 public final class RegistryClient {
     private static final String PREFIX = "schema.registry.";
     private static final int TIMEOUT_MS = 5_000;
+
+    private static final Pattern AUTHORITY = Pattern.compile("([^@]*@)?([\\w.-]+|\\[[^@]+])(:\\d{1,5})?");
+    private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final List<URI> urls;
     private final SecuritySettings settings;
@@ -55,11 +61,18 @@ public final class RegistryClient {
     }
 
     private static URI parse(String text) {
-        var invalid = new SchemaException("The URL of the schema registry must have the form http://HOST:PORT or https://HOST:PORT.");
+        var invalid = new SchemaException(
+                "The URL of the schema registry must have the form http://HOST:PORT or https://HOST:PORT.");
         try {
             var url = new URI(text.strip().replaceFirst("/+$", ""));
             boolean isHttp = String.valueOf(url.getScheme()).matches("(?i)https?");
-            if (isHttp && url.getRawAuthority() != null && url.getRawQuery() == null && url.getRawFragment() == null) {
+            // A password with a slash would be taken for a port and a path, and shown in messages.
+            if (isHttp
+                    && url.getRawAuthority() != null
+                    && AUTHORITY.matcher(url.getRawAuthority()).matches()
+                    && !url.getRawPath().contains("@")
+                    && url.getRawQuery() == null
+                    && url.getRawFragment() == null) {
                 return url;
             }
         } catch (URISyntaxException quotesThePassword) {
@@ -70,7 +83,16 @@ public final class RegistryClient {
 
     /** @throws IOException if no server of the registry answers */
     Found byId(String id) throws IOException {
-        return found(get("/schemas/" + (id.contains("-") ? "guids/" : "ids/") + id, "the schema " + id));
+        if (GUID.matcher(id).matches()) {
+            return found(get("/schemas/guids/" + id, "the schema " + id));
+        }
+        if (!id.matches("\\d{1,10}") || Long.parseLong(id) > Integer.MAX_VALUE) {
+            throw new SchemaException("\"" + id + "\" is no id of a schema.");
+        }
+        // The answer does not repeat the id.
+        return new Found(
+                Integer.parseInt(id),
+                found(get("/schemas/ids/" + id, "the schema " + id)).source());
     }
 
     Found latest(String subject) throws IOException {
@@ -98,7 +120,8 @@ public final class RegistryClient {
                 .orElseThrow(() -> new SchemaException("Schemas of the type " + typeName + " are not known here."));
         var references = new LinkedHashMap<String, String>();
         addReferences(answer, new HashSet<>(), references);
-        return new Found(answer.get("id") instanceof Integer id ? id : 0, new SchemaSource(type, text(answer), references));
+        return new Found(
+                answer.get("id") instanceof Integer id ? id : 0, new SchemaSource(type, text(answer), references));
     }
 
     private void addReferences(Map<?, ?> answer, Set<String> seen, Map<String, String> texts) throws IOException {
@@ -117,7 +140,10 @@ public final class RegistryClient {
                 var referred = version(subject, version.toString());
                 // It takes its place after its own references, but counts already.
                 texts.put(name, text(referred));
-                addReferences(Map.of("references", Objects.requireNonNullElse(referred.remove("references"), List.of())), seen, texts);
+                addReferences(
+                        Map.of("references", Objects.requireNonNullElse(referred.remove("references"), List.of())),
+                        seen,
+                        texts);
                 texts.put(name, texts.remove(name));
             }
         }
@@ -136,6 +162,7 @@ public final class RegistryClient {
 
     private Map<?, ?> get(String path, String what) throws IOException {
         IOException failure = null;
+        String serverError = null;
         for (var url : urls) {
             try {
                 var endpoint = new HttpTarget(URI.create(url + path), tls(url), TIMEOUT_MS, TIMEOUT_MS);
@@ -143,10 +170,14 @@ public final class RegistryClient {
                 if (response.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
                     return read(response, what);
                 }
-                failure = new IOException(endpoint + " responds with the HTTP status " + response.status() + ".");
+                serverError = endpoint + " responds with the HTTP status " + response.status() + ".";
             } catch (IOException e) {
                 failure = e;
             }
+        }
+        if (serverError != null) {
+            // It may concern only this schema, so it is no outage.
+            throw new SchemaException(serverError);
         }
         throw failure;
     }
@@ -154,12 +185,15 @@ public final class RegistryClient {
     private static Map<?, ?> read(HttpTarget.Response response, String what) {
         try {
             return switch (response.status()) {
-                case HttpURLConnection.HTTP_OK -> Objects.requireNonNullElse(JSON.std.mapFrom(response.body()), Map.of());
-                case HttpURLConnection.HTTP_NOT_FOUND -> throw new SchemaException("The registry does not have " + what + ".");
-                case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN -> throw new SchemaException(
-                        "The registry refuses " + what + " (HTTP status " + response.status()
-                                + "). Check basic.auth.user.info or bearer.auth.token in the client file.");
-                default -> throw new SchemaException("The registry responds with the HTTP status " + response.status() + ".");
+                case HttpURLConnection.HTTP_OK ->
+                    Objects.requireNonNullElse(JSON.std.mapFrom(response.body()), Map.of());
+                case HttpURLConnection.HTTP_NOT_FOUND ->
+                    throw new SchemaException("The registry does not have " + what + ".");
+                case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
+                    throw new SchemaException("The registry refuses " + what + " (HTTP status " + response.status()
+                            + "). Check basic.auth.user.info or bearer.auth.token in the client file.");
+                default ->
+                    throw new SchemaException("The registry responds with the HTTP status " + response.status() + ".");
             };
         } catch (IOException e) {
             throw malformed();
@@ -175,7 +209,9 @@ public final class RegistryClient {
     }
 
     private Map<String, String> authorization(URI url) {
-        var header = Optional.ofNullable(url.getUserInfo())
+        // URI tells no user if the host has an underscore, as the name of a container can.
+        int at = url.getAuthority().lastIndexOf('@');
+        var header = Optional.ofNullable(at < 0 ? null : url.getAuthority().substring(0, at))
                 .or(() -> settings.text("basic.auth.user.info"))
                 .map(user -> "Basic " + Base64.getEncoder().encodeToString(user.getBytes(UTF_8)))
                 .or(() -> settings.text("bearer.auth.token").map(token -> "Bearer " + token));

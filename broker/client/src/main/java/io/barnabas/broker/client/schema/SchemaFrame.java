@@ -3,9 +3,10 @@ package io.barnabas.broker.client.schema;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.protocol.record.Record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A key or value that names its schema: by a prefix of byte 0 and an id, or by a header with byte 1 and a GUID.
@@ -50,7 +51,11 @@ public record SchemaFrame(String id, ByteBuffer inHeader, ByteBuffer payload) {
     }
 
     static byte[] framed(int id, byte[] data) {
-        return ByteBuffer.allocate(PREFIX_BYTES + data.length).put((byte) 0).putInt(id).put(data).array();
+        return ByteBuffer.allocate(PREFIX_BYTES + data.length)
+                .put((byte) 0)
+                .putInt(id)
+                .put(data)
+                .array();
     }
 
     /** Most values of Kafka's LongSerializer begin with byte 0 too. */
@@ -61,6 +66,9 @@ public record SchemaFrame(String id, ByteBuffer inHeader, ByteBuffer payload) {
     /** The bytes for a codec. */
     byte[] data() {
         var before = inHeader == null ? ByteBuffer.allocate(0) : inHeader.duplicate();
-        return ByteBuffer.allocate(before.remaining() + payload.remaining()).put(before).put(payload.duplicate()).array();
+        return ByteBuffer.allocate(before.remaining() + payload.remaining())
+                .put(before)
+                .put(payload.duplicate())
+                .array();
     }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.schema;
 
 import java.io.IOException;
+
 import io.barnabas.broker.client.LibraryFolder;
 
 /** Loads the package {@code codec} and its libraries, when the first schema is parsed. Thread-safe. */
@@ -17,10 +18,11 @@ public final class SchemaLibraries {
 
     private SchemaLibraries() {}
 
-    /** @throws SchemaException if the schema is invalid or too large */
+    /** Throws {@link SchemaException} if the schema is invalid or too large. */
     public static SchemaCodec parse(SchemaSource source) {
         if (source.chars() > SchemaSource.MAX_CHARS) {
-            throw new SchemaException("A schema and its references may have " + SchemaSource.MAX_CHARS + " characters.");
+            throw new SchemaException(
+                    "A schema and its references may have " + SchemaSource.MAX_CHARS + " characters.");
         }
         return parser().parse(source);
     }

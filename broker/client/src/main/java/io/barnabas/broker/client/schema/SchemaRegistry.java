@@ -1,18 +1,18 @@
 package io.barnabas.broker.client.schema;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Looks schemas up on threads of its own, and keeps them. So each caller decides how long it waits for a registry that
@@ -74,18 +74,20 @@ public final class SchemaRegistry {
         }
 
         private boolean isStale() {
-            return System.nanoTime() - beganNanos > (result.isCompletedExceptionally() ? FAILURE_KEPT_NANOS : KEPT_NANOS);
+            return System.nanoTime() - beganNanos
+                    > (result.isCompletedExceptionally() ? FAILURE_KEPT_NANOS : KEPT_NANOS);
         }
     }
 
     /** @param clients asked for each lookup, so that new credentials need no restart */
     public SchemaRegistry(Supplier<RegistryClient> clients) {
         this.clients = clients;
-        threads = new ThreadPoolExecutor(THREADS, THREADS, LOOKUP_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
-            var thread = new Thread(task, "schema-lookup");
-            thread.setDaemon(true);
-            return thread;
-        });
+        threads = new ThreadPoolExecutor(
+                THREADS, THREADS, LOOKUP_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
+                    var thread = new Thread(task, "schema-lookup");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -109,7 +111,9 @@ public final class SchemaRegistry {
 
     private synchronized void evict() {
         long chars = lookups.values().stream().mapToLong(lookup -> lookup.chars).sum();
-        for (var oldest = lookups.values().iterator(); lookups.size() > MAX_KEPT || chars > MAX_KEPT_CHARS; oldest.remove()) {
+        for (var oldest = lookups.values().iterator();
+                lookups.size() > MAX_KEPT || chars > MAX_KEPT_CHARS;
+                oldest.remove()) {
             if (lookups.size() == 1) {
                 return;
             }
@@ -129,6 +133,10 @@ public final class SchemaRegistry {
     }
 
     private void run(Question question, Lookup lookup) {
+        if (lookup.result.isDone()) {
+            // Its time has run out in the queue.
+            return;
+        }
         try {
             var known = outage;
             // Otherwise each id would wait for its own timeout.

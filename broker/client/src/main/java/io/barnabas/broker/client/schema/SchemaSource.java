@@ -14,6 +14,7 @@ public record SchemaSource(SchemaType type, String text, Map<String, String> ref
     public static final int MAX_REFERENCES = 100;
 
     long chars() {
-        return text.length() + references.values().stream().mapToLong(String::length).sum();
+        return text.length()
+                + references.values().stream().mapToLong(String::length).sum();
     }
 }

@@ -1,15 +1,17 @@
 package io.barnabas.broker.client.schema.codec;
 
 import java.io.IOException;
+import java.util.Set;
+
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
-
-import org.apache.avro.Schema;
 import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
 
 /** Avro's binary encoding. Avro's own datum reader believes any length in the data, so it is not used. */
 record AvroCodec(Schema schema) implements FormatCodec {
-    static AvroCodec of(SchemaSource source) {
+    static AvroCodec of(SchemaSource source) throws IOException {
+        NameBudget.checkJson(source, Set.of("name", "namespace"));
         // Registries have schemas from the time before Avro checked names and defaults.
         var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         source.references().values().stream().distinct().forEach(parser::parse);
@@ -28,12 +30,13 @@ record AvroCodec(Schema schema) implements FormatCodec {
 
     @Override
     public byte[] encode(JsonInput input) throws IOException {
-        return new JsonToAvro().encode(schema, input, false);
+        return new JsonToAvro().encode(schema, input);
     }
 
     /** Whether JSON cannot tell the branches of a union apart. A value then has the form {"TYPE": value}. */
     static boolean isAmbiguous(Schema union) {
-        return union.getTypes().stream().map(AvroCodec::kindInJson).distinct().count() < union.getTypes().size();
+        return union.getTypes().stream().map(AvroCodec::kindInJson).distinct().count()
+                < union.getTypes().size();
     }
 
     private static String kindInJson(Schema branch) {

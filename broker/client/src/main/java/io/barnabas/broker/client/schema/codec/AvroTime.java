@@ -1,16 +1,16 @@
 package io.barnabas.broker.client.schema.codec;
 
 import java.math.BigDecimal;
-import java.time.format.DateTimeFormatter;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.util.Map;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.time.ZoneOffset;
 
 import org.apache.avro.Schema;
 
@@ -26,21 +26,27 @@ record AvroTime(String kind, long unitsPerSecond) {
 
     static Optional<AvroTime> of(Schema schema) {
         // Avro has checked that the logical type suits the type.
-        var name = schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
+        var name =
+                schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
         if (name.equals("date")) {
             return Optional.of(new AvroTime(name, 1));
         }
         var parts = NAME.matcher(name);
-        return parts.matches() ? Optional.of(new AvroTime(parts.group(1), UNITS.get(parts.group(2)))) : Optional.empty();
+        return parts.matches()
+                ? Optional.of(new AvroTime(parts.group(1), UNITS.get(parts.group(2))))
+                : Optional.empty();
     }
 
     /** Empty if no such time exists. */
     Optional<String> text(long units) {
-        var instant = Instant.ofEpochSecond(Math.floorDiv(units, unitsPerSecond), Math.floorMod(units, unitsPerSecond) * (NANOS / unitsPerSecond));
+        var instant = Instant.ofEpochSecond(
+                Math.floorDiv(units, unitsPerSecond), Math.floorMod(units, unitsPerSecond) * (NANOS / unitsPerSecond));
         var local = LocalDateTime.ofInstant(instant, ZoneOffset.UTC);
         return switch (kind) {
             case "date" -> Optional.of(LocalDate.ofEpochDay(units).toString());
-            case "time" -> Optional.of(DateTimeFormatter.ISO_LOCAL_TIME.format(local)).filter(text -> local.toLocalDate().equals(LocalDate.EPOCH));
+            case "time" ->
+                Optional.of(DateTimeFormatter.ISO_LOCAL_TIME.format(local))
+                        .filter(text -> local.toLocalDate().equals(LocalDate.EPOCH));
             case "timestamp" -> Optional.of(instant.toString());
             default -> Optional.of(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(local));
         };

@@ -1,22 +1,22 @@
 package io.barnabas.broker.client.schema.codec;
 
 import java.io.ByteArrayInputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.apache.avro.Schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Decodes one datum. */
 final class AvroToJson {
@@ -24,7 +24,7 @@ final class AvroToJson {
     private final BinaryDecoder in;
     private final JsonGenerator out;
     /** By identity, because the hash of a schema takes a walk through all of it. */
-    private final Map<Schema, Boolean> ambiguous = new IdentityHashMap<>();
+    private final IdentityHashMap<Schema, Boolean> ambiguous = new IdentityHashMap<>();
 
     AvroToJson(byte[] data, JsonGenerator out) {
         bytes = new ByteArrayInputStream(data);
@@ -33,7 +33,9 @@ final class AvroToJson {
     }
 
     static Optional<LogicalTypes.Decimal> decimalOf(Schema schema) {
-        return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal ? Optional.of(decimal) : Optional.empty();
+        return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+                ? Optional.of(decimal)
+                : Optional.empty();
     }
 
     void convertAll(Schema schema) throws IOException {
@@ -47,14 +49,14 @@ final class AvroToJson {
         switch (schema.getType()) {
             case NULL -> out.writeNull();
             case BOOLEAN -> out.writeBoolean(choose(List.of(false, true), take(1)[0]));
-            case INT -> integer(schema, in.readInt());
+            case INT -> integer(schema, readInt());
             case LONG -> integer(schema, in.readLong());
             case FLOAT -> out.writeNumber(in.readFloat());
             case DOUBLE -> out.writeNumber(in.readDouble());
             case STRING -> out.writeString(string());
             case BYTES -> binary(schema, take(in.readLong()));
             case FIXED -> binary(schema, take(schema.getFixedSize()));
-            case ENUM -> out.writeString(choose(schema.getEnumSymbols(), in.readEnum()));
+            case ENUM -> out.writeString(choose(schema.getEnumSymbols(), readInt()));
             case UNION -> union(schema);
             case RECORD -> {
                 out.writeStartObject();
@@ -93,7 +95,7 @@ final class AvroToJson {
     }
 
     private void union(Schema schema) throws IOException {
-        var branch = choose(schema.getTypes(), in.readIndex());
+        var branch = choose(schema.getTypes(), readInt());
         if (branch.getType() == Schema.Type.NULL || !ambiguous.computeIfAbsent(schema, AvroCodec::isAmbiguous)) {
             convert(branch);
             return;
@@ -125,9 +127,20 @@ final class AvroToJson {
         }
     }
 
+    /** Avro's decoder drops the bits that do not fit. */
+    private int readInt() throws IOException {
+        long value = in.readLong();
+        if (value != (int) value) {
+            throw new IOException("an int has more than 32 bits");
+        }
+        return (int) value;
+    }
+
     private String string() throws IOException {
         try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(take(in.readLong()))).toString();
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(take(in.readLong())))
+                    .toString();
         } catch (CharacterCodingException e) {
             throw new IOException("a string is not UTF-8", e);
         }

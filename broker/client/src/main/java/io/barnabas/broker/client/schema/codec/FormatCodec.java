@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.schema.codec;
 
 import java.io.IOException;
+
 import io.barnabas.broker.client.schema.SchemaType;
 
 /** The work of one language of schemas. {@link GuardedCodecs} explains its failures. */

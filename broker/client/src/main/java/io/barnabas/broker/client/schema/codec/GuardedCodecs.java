@@ -1,20 +1,20 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.concurrent.Callable;
 import java.io.EOFException;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.barnabas.broker.client.schema.SchemaCodec;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaLibraries;
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-
 /** Parses schemas. Whatever a library throws because of a schema or of data becomes a {@link SchemaException}. */
 public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
     /** Of a key or value, and of the JSON that is encoded. */
-    private static final int MAX_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
 
     @Override
     public SchemaCodec parse(SchemaSource source) {
@@ -34,9 +34,10 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
             throw new SchemaException(failure + ": it is nested too deeply.");
         } catch (EOFException e) {
             throw new SchemaException(failure + ": it ends too early.");
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
             var reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
-            throw new SchemaException(failure + ": " + Objects.toString(reason, e.toString()).strip().replaceFirst("\\.$", "") + ".");
+            throw new SchemaException(failure + ": "
+                    + Objects.toString(reason, e.toString()).strip().replaceFirst("\\.$", "") + ".");
         }
     }
 

@@ -1,15 +1,13 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.Base64;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.util.function.Function;
-import java.io.IOException;
-import java.util.stream.IntStream;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import io.barnabas.broker.client.schema.SchemaException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -19,6 +17,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.barnabas.broker.client.schema.SchemaException;
 
 /**
  * A value in the JSON that is encoded. Its methods refuse with a sentence that names its field.
@@ -35,6 +34,8 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
 
     private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    // The factory would keep thousands of names, however long they are.
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNestingDepth(JsonOutput.MAX_DEPTH)
                             .maxTokenCount(MAX_TOKENS)
@@ -49,7 +50,7 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
         if (tree.isMissingNode()) {
             throw new IOException("it is empty");
         }
-        root(tree).checkNumbers();
+        root(tree).check();
         return tree;
     }
 
@@ -57,11 +58,26 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
         return new JsonInput(tree, null, "");
     }
 
-    private void checkNumbers() {
+    private void check() {
         if (node.isBigDecimal()) {
             decimal();
+        } else if (node.isTextual()) {
+            requireUnicode(node.textValue());
+        } else if (node.isArray()) {
+            items().forEach(JsonInput::check);
+        } else if (node.isObject()) {
+            for (var name : names()) {
+                requireUnicode(name);
+                field(name).check();
+            }
         }
-        node.forEach(child -> new JsonInput(child, null, "").checkNumbers());
+    }
+
+    /** UTF-8 would have a question mark in its place. */
+    private void requireUnicode(String text) {
+        if (text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+            throw refusal("has half of a surrogate pair");
+        }
     }
 
     /** Its node is missing if the object has no such field. */
@@ -78,13 +94,15 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
         return node.properties().stream().map(Map.Entry::getKey).toList();
     }
 
-    List<JsonInput> items() {
+    Iterable<JsonInput> items() {
         require(node.isArray(), "an array");
-        return IntStream.range(0, node.size()).mapToObj(i -> new JsonInput(node.get(i), this, "[" + i + "]")).toList();
+        return () -> IntStream.range(0, node.size())
+                .mapToObj(i -> new JsonInput(node.get(i), this, "[" + i + "]"))
+                .iterator();
     }
 
     String text() {
-        require(node.isTextual() && UTF_8.newEncoder().canEncode(node.textValue()), "a string");
+        require(node.isTextual(), "a string");
         return node.textValue();
     }
 
@@ -94,7 +112,8 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
     }
 
     byte[] base64() {
-        return parsed("Base64", text -> Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+        return parsed("Base64", text -> Base64.getDecoder()
+                .decode(text.replace('-', '+').replace('_', '/')));
     }
 
     /** Reads a string with a parser that throws if it is something else. */
@@ -120,13 +139,19 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
         var number = decimal();
         var whole = number.toBigInteger();
         boolean fits = isSigned ? whole.bitLength() < bits : whole.signum() >= 0 && whole.bitLength() <= bits;
-        require(fits && number.compareTo(new BigDecimal(whole)) == 0, (isSigned ? "an" : "an unsigned") + " integer of " + bits + " bits");
+        require(
+                fits && number.compareTo(new BigDecimal(whole)) == 0,
+                (isSigned ? "an" : "an unsigned") + " integer of " + bits + " bits");
         return whole.longValue();
     }
 
     double real(boolean isFloat) {
         if (node.isTextual() && node.textValue().matches("NaN|-?Infinity")) {
             return Double.parseDouble(node.textValue());
+        }
+        if (node.isDouble() && !Double.isFinite(node.doubleValue())) {
+            // Avro has parsed such a default already.
+            return node.doubleValue();
         }
         double number = isFloat ? decimal().floatValue() : decimal().doubleValue();
         require(Double.isFinite(number), "a smaller number");
@@ -141,11 +166,14 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
 
     SchemaException unlike(String expected) {
         var found = node.isContainerNode() ? (node.isArray() ? "an array" : "an object") : node.toString();
-        return refusal("must be " + expected + ", not " + (found.length() > MAX_QUOTED_CHARS ? found.substring(0, MAX_QUOTED_CHARS) + "..." : found));
+        return refusal("must be " + expected + ", not "
+                + (found.length() > MAX_QUOTED_CHARS ? found.substring(0, MAX_QUOTED_CHARS) + "..." : found));
     }
 
     SchemaException refusal(String predicate) {
-        return new SchemaException((parent == null ? "The value " : "The field " + path().replaceFirst("^\\.", "") + " ") + predicate + ".");
+        return new SchemaException(
+                (parent == null ? "The value " : "The field " + path().replaceFirst("^\\.", "") + " ") + predicate
+                        + ".");
     }
 
     private String path() {

@@ -1,14 +1,14 @@
 package io.barnabas.broker.client.schema.codec;
 
+import java.io.IOException;
+import java.io.Writer;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.io.IOException;
-import io.barnabas.broker.client.schema.SchemaException;
-import java.io.Writer;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
+import io.barnabas.broker.client.schema.SchemaException;
 
 /** Collects decoded JSON. A few bytes can stand for endless data, so its limits also bound the time of a decoder. */
 final class JsonOutput extends Writer {
@@ -18,7 +18,8 @@ final class JsonOutput extends Writer {
     private static final int MAX_DECIMAL_BYTES = 256;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .streamWriteConstraints(
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
 
     private final StringBuilder text = new StringBuilder();
@@ -42,7 +43,8 @@ final class JsonOutput extends Writer {
         if (unscaled.length > MAX_DECIMAL_BYTES || Math.abs((long) scale) > JsonInput.MAX_SCALE) {
             throw new SchemaException("A decimal has too many digits to be shown.");
         }
-        out.writeNumber(new BigDecimal(unscaled.length == 0 ? BigInteger.ZERO : new BigInteger(unscaled), scale).toPlainString());
+        out.writeNumber(new BigDecimal(unscaled.length == 0 ? BigInteger.ZERO : new BigInteger(unscaled), scale)
+                .toPlainString());
     }
 
     @Override

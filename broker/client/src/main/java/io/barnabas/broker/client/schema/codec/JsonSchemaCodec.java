@@ -1,19 +1,19 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.Comparator;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
-import io.barnabas.broker.client.schema.SchemaException;
-import io.barnabas.broker.client.schema.SchemaSource;
-import io.barnabas.broker.client.schema.SchemaType;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -21,14 +21,23 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.path.PathType;
 import com.networknt.schema.regex.RegularExpression;
+import com.networknt.schema.serialization.NodeReader;
+import io.barnabas.broker.client.schema.SchemaException;
+import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.client.schema.SchemaType;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** The data of a JSON Schema is JSON already. It is validated when it is written, and shown as it is. */
 final class JsonSchemaCodec implements FormatCodec {
-    private static final JsonFactory FACTORY = new JsonFactory();
+
     /** Relative references need a base. This name can never be resolved. */
     private static final String BASE = "https://registry.invalid/";
 
     private static final long VALIDATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The time to compile a literal grows with the square of its length. */
+    private static final int MAX_PATTERN_CHARS = 20_000;
 
     /** Only the first one is told. */
     private static final int MAX_ERRORS = 100;
@@ -51,7 +60,11 @@ final class JsonSchemaCodec implements FormatCodec {
     @Override
     public String decode(byte[] data) throws IOException {
         return JsonOutput.of(out -> {
-            try (var in = FACTORY.createParser(data)) {
+            // A factory that is shared would keep thousands of names, however long they are.
+            var factory = JsonFactory.builder()
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .build();
+            try (var in = factory.createParser(data)) {
                 do {
                     var token = in.nextToken();
                     if (token == null) {
@@ -90,12 +103,14 @@ final class JsonSchemaCodec implements FormatCodec {
         if (!context.getErrors().isEmpty()) {
             var error = context.getErrors().get(0);
             var field = error.getInstanceLocation().toString().replaceFirst("^\\$\\.?", "");
-            throw new SchemaException((field.isEmpty() ? "The value" : "The field " + field) + " does not fit: " + error.getMessage() + ".");
+            throw new SchemaException((field.isEmpty() ? "The value" : "The field " + field) + " does not fit: "
+                    + error.getMessage() + ".");
         }
         return input.node().toString().getBytes(UTF_8);
     }
 
     private Schema load() throws IOException {
+        NameBudget.checkJson(source, Set.of("$id", "id"));
         var config = SchemaRegistryConfig.builder()
                 .locale(Locale.ENGLISH)
                 .pathType(PathType.JSON_PATH)
@@ -105,24 +120,30 @@ final class JsonSchemaCodec implements FormatCodec {
                 .regularExpressionFactory(this::withDeadline)
                 .build();
         // A $ref is never fetched, and never read from the class path.
-        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7, registry -> registry
-                        .schemaRegistryConfig(config)
-                        .schemaLoader(loader -> loader.fetchRemoteResources(false)
-                                .block(iri -> !iri.toString().matches("https?://.*|urn:.*") && referred(iri.toString()) == null)
-                                .resourceLoaders(loaders -> loaders.resources(this::referred))))
+        return SchemaRegistry.withDefaultDialect(
+                        SpecificationVersion.DRAFT_7, registry -> registry.schemaRegistryConfig(config)
+                                .nodeReader(new LimitedReader())
+                                .schemaLoader(loader -> loader.fetchRemoteResources(false)
+                                        .block(iri -> !iri.toString().matches("https?://.*|urn:.*")
+                                                && referred(iri.toString()) == null)
+                                        .resourceLoaders(loaders -> loaders.resources(this::referred))))
                 .getSchema(SchemaLocation.of(BASE + "schema"), JsonInput.parse(source.text()));
     }
 
     /** Null if the schema has no such reference. An $id in the schema changes the base. */
     private String referred(String iri) {
         return source.references().entrySet().stream()
-                .filter(each -> iri.equals(each.getKey()) || iri.endsWith("/" + each.getKey().replaceFirst("^(\\.*/)+", "")))
+                .filter(each -> iri.equals(each.getKey())
+                        || iri.endsWith("/" + each.getKey().replaceFirst("^(\\.*/)+", "")))
                 .max(Comparator.comparingInt(each -> each.getKey().length()))
                 .map(Map.Entry::getValue)
                 .orElse(null);
     }
 
     private RegularExpression withDeadline(String expression) {
+        if (expression.length() > MAX_PATTERN_CHARS) {
+            throw new SchemaException("A pattern may have " + MAX_PATTERN_CHARS + " characters.");
+        }
         var pattern = Pattern.compile(expression);
         return text -> pattern.matcher(new WatchedText(text)).find();
     }
@@ -130,6 +151,19 @@ final class JsonSchemaCodec implements FormatCodec {
     private void requireTime() {
         if (System.nanoTime() - deadlineNanos > 0) {
             throw new SchemaException("The validation takes too long.");
+        }
+    }
+
+    /** Gives references the limits of all other JSON, whatever the ends of their names are. */
+    private static final class LimitedReader implements NodeReader {
+        @Override
+        public JsonNode readTree(String content, InputFormat format) throws IOException {
+            return JsonInput.parse(content);
+        }
+
+        @Override
+        public JsonNode readTree(InputStream content, InputFormat format) throws IOException {
+            return JsonInput.parse(new String(content.readAllBytes(), UTF_8));
         }
     }
 

@@ -1,50 +1,61 @@
 package io.barnabas.broker.client.schema.codec;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.io.ByteArrayOutputStream;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.io.IOException;
-import io.barnabas.broker.client.schema.SchemaException;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.concurrent.TimeUnit;
 
-import org.apache.avro.Schema;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.barnabas.broker.client.schema.SchemaException;
 import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.internal.Accessor;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Encodes one datum. It reads what {@link AvroToJson} writes, and unions also in the form of Avro's own JSON. */
 final class JsonToAvro {
     /** Unions of records are tried branch by branch, and defaults can contain each other. Both grow exponentially. */
     private static final int MAX_STEPS = 1_000_000;
 
-    private static final int MAX_BYTES = 16 << 20;
+    /** A step can be slow, with a long string or a refusal that lists many names. */
+    private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** An exception takes as long as so many values. */
     private static final int STEPS_OF_A_REFUSAL = 5;
 
+    private final long beganNanos = System.nanoTime();
+    private final Output bytes = new Output();
     private long steps;
 
-    /** @param isDefault whether the input is from the schema, where the characters of a string stand for bytes */
-    byte[] encode(Schema schema, JsonInput input, boolean isDefault) throws IOException {
-        var bytes = new ByteArrayOutputStream() {
-            @Override
-            public synchronized void write(byte[] more, int from, int length) {
-                steps += length >> 8;
-                if (count + length > MAX_BYTES) {
-                    throw new IllegalStateException("it would have more than " + MAX_BYTES + " bytes");
-                }
-                super.write(more, from, length);
+    /** One for the whole datum, so that its limit holds for unions in unions too. */
+    private static final class Output extends ByteArrayOutputStream {
+        @Override
+        public synchronized void write(byte[] more, int from, int length) {
+            if (count + length > GuardedCodecs.MAX_BYTES) {
+                throw new IllegalStateException("it would have more than " + GuardedCodecs.MAX_BYTES + " bytes");
             }
-        };
-        write(schema, input, isDefault, EncoderFactory.get().directBinaryEncoder(bytes, null));
+            super.write(more, from, length);
+        }
+
+        void truncate(int size) {
+            count = size;
+        }
+    }
+
+    byte[] encode(Schema schema, JsonInput input) throws IOException {
+        write(schema, input, false, EncoderFactory.get().directBinaryEncoder(bytes, null));
         return bytes.toByteArray();
     }
 
+    /** @param isDefault whether the input is from the schema, where the characters of a string stand for bytes */
     private void write(Schema schema, JsonInput input, boolean isDefault, Encoder out) throws IOException {
-        if (++steps > MAX_STEPS) {
+        if (++steps > MAX_STEPS || System.nanoTime() - beganNanos > MAX_NANOS) {
             throw new IOException("it takes too many steps");
         }
         switch (schema.getType()) {
@@ -77,6 +88,7 @@ final class JsonToAvro {
                 out.writeArrayEnd();
             }
             case MAP -> {
+                steps += input.node().size();
                 out.setItemCount(input.node().size());
                 for (var name : input.names()) {
                     out.writeString(name);
@@ -120,26 +132,48 @@ final class JsonToAvro {
             }
         }
         // A number may be a string, and a time a number. But the branch that is shown in this way comes first.
-        attempts.sort(Comparator.comparing(attempt -> !isDefault && isNumber(branches.get(attempt.branch)) == input.node().isTextual()));
-        var name = input.node().isObject() && input.node().size() == 1 && !isDefault ? input.names().get(0) : null;
+        if (!isDefault) {
+            attempts.sort(Comparator.comparing((Attempt attempt) -> isNumber(branches.get(attempt.branch))
+                            == input.node().isTextual())
+                    .thenComparingInt(attempt -> rounding(branches.get(attempt.branch))));
+        }
+        var name = input.node().isObject() && input.node().size() == 1 && !isDefault
+                ? input.names().get(0)
+                : null;
         var named = name == null ? null : schema.getIndexNamed(name);
         if (named != null) {
-            boolean isPlainObject = !AvroCodec.isAmbiguous(schema) && branches.stream().anyMatch(branch -> branch.getType() == Schema.Type.RECORD || branch.getType() == Schema.Type.MAP);
+            boolean isPlainObject = !AvroCodec.isAmbiguous(schema)
+                    && branches.stream()
+                            .anyMatch(branch ->
+                                    branch.getType() == Schema.Type.RECORD || branch.getType() == Schema.Type.MAP);
             attempts.add(isPlainObject ? attempts.size() : 0, new Attempt(named, input.field(name)));
         }
         SchemaException refusal = null;
+        int before = bytes.size();
         for (var attempt : attempts) {
             try {
-                byte[] content = encode(branches.get(attempt.branch), attempt.input, isDefault);
                 out.writeIndex(attempt.branch);
-                out.writeFixed(content);
+                write(branches.get(attempt.branch), attempt.input, isDefault, out);
                 return;
             } catch (SchemaException e) {
+                bytes.truncate(before);
                 steps += STEPS_OF_A_REFUSAL;
                 refusal = attempts.size() == 1 || !attempt.input.step().equals(input.step()) ? e : refusal;
             }
         }
-        throw refusal != null ? refusal : input.unlike("one of " + branches.stream().map(Schema::getFullName).toList());
+        throw refusal != null
+                ? refusal
+                : input.unlike(
+                        "one of " + branches.stream().map(Schema::getFullName).toList());
+    }
+
+    /** The other types refuse a number that they cannot keep. */
+    private static int rounding(Schema schema) {
+        return switch (schema.getType()) {
+            case FLOAT -> 2;
+            case DOUBLE -> 1;
+            default -> 0;
+        };
     }
 
     private static boolean isNumber(Schema schema) {
@@ -164,12 +198,15 @@ final class JsonToAvro {
             input.require(input.text().matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"), "a UUID");
             return HexFormat.of().parseHex(input.text().replace("-", ""));
         }
-        return AvroToJson.decimalOf(schema).map(type -> decimal(schema, type, input)).orElseGet(input::base64);
+        return AvroToJson.decimalOf(schema)
+                .map(type -> decimal(schema, type, input))
+                .orElseGet(input::base64);
     }
 
     private static byte[] decimal(Schema schema, LogicalTypes.Decimal type, JsonInput input) {
         var number = input.decimal().stripTrailingZeros();
-        var expected = "a number of at most " + type.getPrecision() + " digits, " + type.getScale() + " of them after the point";
+        var expected = "a number of at most " + type.getPrecision() + " digits, " + type.getScale()
+                + " of them after the point";
         input.require(number.scale() <= type.getScale() && type.getScale() <= JsonInput.MAX_SCALE, expected);
         number = number.setScale(type.getScale());
         input.require(number.precision() <= type.getPrecision(), expected);

@@ -1,19 +1,23 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.HashSet;
 import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
-import io.barnabas.broker.client.schema.SchemaException;
+import java.util.stream.Collectors;
 
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import io.barnabas.broker.client.schema.SchemaException;
 
 /** Encodes one message. It reads what {@link ProtobufToJson} writes, and also names in camel case. */
 final class JsonToProtobuf {
+    private final Map<Descriptor, Map<String, FieldDescriptor>> byJsonName = new HashMap<>();
     private long values;
 
     DynamicMessage convert(Descriptor type, JsonInput input) {
@@ -23,12 +27,17 @@ final class JsonToProtobuf {
         }
         var message = DynamicMessage.newBuilder(type);
         if (type.getFullName().equals(ProtobufToJson.TIMESTAMP) && !input.node().isObject()) {
-            var time = input.parsed("a time like 2026-01-31T12:00:00Z", text -> OffsetDateTime.parse(text).toInstant());
-            return message.setField(type.findFieldByNumber(1), time.getEpochSecond()).setField(type.findFieldByNumber(2), time.getNano()).build();
+            var time = input.parsed("a time like 2026-01-31T12:00:00Z", text -> OffsetDateTime.parse(text)
+                    .toInstant());
+            return message.setField(type.findFieldByNumber(1), time.getEpochSecond())
+                    .setField(type.findFieldByNumber(2), time.getNano())
+                    .build();
         }
         if (type.getFullName().equals(ProtobufToJson.DECIMAL) && !input.node().isObject()) {
             var number = input.decimal();
-            return message.setField(type.findFieldByNumber(1), ByteString.copyFrom(number.unscaledValue().toByteArray()))
+            return message.setField(
+                            type.findFieldByNumber(1),
+                            ByteString.copyFrom(number.unscaledValue().toByteArray()))
                     .setField(type.findFieldByNumber(2), number.precision())
                     .setField(type.findFieldByNumber(3), number.scale())
                     .build();
@@ -52,9 +61,16 @@ final class JsonToProtobuf {
         return message.buildPartial();
     }
 
-    private static Optional<FieldDescriptor> fieldOf(Descriptor type, String name) {
+    private Optional<FieldDescriptor> fieldOf(Descriptor type, String name) {
         return Optional.ofNullable(type.findFieldByName(name))
-                .or(() -> type.getFields().stream().filter(field -> field.getJsonName().equals(name)).findFirst());
+                .or(() -> Optional.ofNullable(byJsonName
+                        .computeIfAbsent(type, JsonToProtobuf::jsonNames)
+                        .get(name)));
+    }
+
+    private static Map<String, FieldDescriptor> jsonNames(Descriptor type) {
+        return type.getFields().stream()
+                .collect(Collectors.toMap(FieldDescriptor::getJsonName, field -> field, (first, later) -> first));
     }
 
     private void set(DynamicMessage.Builder message, FieldDescriptor field, JsonInput input) {
@@ -64,10 +80,19 @@ final class JsonToProtobuf {
             for (var name : input.names()) {
                 boolean isFlag = key.getType() == FieldDescriptor.Type.BOOL && name.matches("true|false");
                 var entry = input.field(name);
-                message.addRepeatedField(field, DynamicMessage.newBuilder(field.getMessageType())
-                        .setField(key, value(key, entry.with(isFlag ? BooleanNode.valueOf(name.equals("true")) : TextNode.valueOf(name))))
-                        .setField(value, value(value, entry))
-                        .buildPartial());
+                message.addRepeatedField(
+                        field,
+                        DynamicMessage.newBuilder(field.getMessageType())
+                                .setField(
+                                        key,
+                                        value(
+                                                key,
+                                                entry.with(
+                                                        isFlag
+                                                                ? BooleanNode.valueOf(name.equals("true"))
+                                                                : TextNode.valueOf(name))))
+                                .setField(value, value(value, entry))
+                                .buildPartial());
             }
         } else if (field.isRepeated()) {
             input.items().forEach(item -> message.addRepeatedField(field, value(field, item)));
@@ -97,6 +122,7 @@ final class JsonToProtobuf {
         if (input.node().isNumber()) {
             return type.findValueByNumberCreatingIfUnknown((int) input.integer(Integer.SIZE, true));
         }
-        return Optional.ofNullable(type.findValueByName(input.text())).orElseThrow(() -> input.unlike("one of " + type.getValues()));
+        return Optional.ofNullable(type.findValueByName(input.text()))
+                .orElseThrow(() -> input.unlike("one of " + type.getValues()));
     }
 }

@@ -1,15 +1,14 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.Base64;
-import java.util.function.Consumer;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import io.barnabas.broker.client.schema.SchemaSource;
 import java.util.stream.Stream;
 
 import com.google.protobuf.AnyProto;
@@ -33,6 +32,7 @@ import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import io.barnabas.broker.client.schema.SchemaSource;
 
 /** Makes the descriptor of a Protobuf schema. Wire parses its text. Options are left out, so they need no imports. */
 final class ProtoFiles {
@@ -44,16 +44,26 @@ final class ProtoFiles {
     private static final Map<String, String> KNOWN = Map.of(
             "confluent/type/decimal.proto", "Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }",
             "google/type/date.proto", "Date { int32 year = 1; int32 month = 2; int32 day = 3; }",
-            "google/type/timeofday.proto", "TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }",
+            "google/type/timeofday.proto",
+                    "TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }",
             "google/type/money.proto", "Money { string currency_code = 1; int64 units = 2; int32 nanos = 3; }",
             "google/type/latlng.proto", "LatLng { double latitude = 1; double longitude = 2; }",
             "google/type/decimal.proto", "Decimal { string value = 1; }");
 
     private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
 
+    private final NameBudget names = new NameBudget();
+
     private ProtoFiles() {
-        Stream.of(AnyProto.getDescriptor(), DescriptorProtos.getDescriptor(), DurationProto.getDescriptor(), EmptyProto.getDescriptor(),
-                        FieldMaskProto.getDescriptor(), StructProto.getDescriptor(), TimestampProto.getDescriptor(), WrappersProto.getDescriptor())
+        Stream.of(
+                        AnyProto.getDescriptor(),
+                        DescriptorProtos.getDescriptor(),
+                        DurationProto.getDescriptor(),
+                        EmptyProto.getDescriptor(),
+                        FieldMaskProto.getDescriptor(),
+                        StructProto.getDescriptor(),
+                        TimestampProto.getDescriptor(),
+                        WrappersProto.getDescriptor())
                 .forEach(file -> files.put(file.getName(), file));
     }
 
@@ -68,15 +78,27 @@ final class ProtoFiles {
     }
 
     private FileDescriptor add(String name, String text) throws IOException {
-        var file = BASE64.matcher(text).matches() ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text)).toBuilder() : parse(name, text);
+        var file = BASE64.matcher(text).matches()
+                ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text)).toBuilder()
+                : parse(name, text);
         for (var imported : file.getDependencyList()) {
             if (KNOWN.containsKey(imported) && !files.containsKey(imported)) {
-                var packageName = imported.substring(0, imported.lastIndexOf('/')).replace('/', '.');
+                var packageName =
+                        imported.substring(0, imported.lastIndexOf('/')).replace('/', '.');
                 add(imported, "syntax = \"proto3\"; package " + packageName + "; message " + KNOWN.get(imported));
             }
         }
         // Some clients refer to a type without importing its file, so each file sees all earlier ones.
-        file.setName(name).clearDependency().clearPublicDependency().clearWeakDependency().addAllDependency(files.keySet()).clearExtension().clearService();
+        file.setName(name)
+                .clearDependency()
+                .clearPublicDependency()
+                .clearWeakDependency()
+                .addAllDependency(files.keySet())
+                .clearExtension()
+                .clearService();
+        // Otherwise proto2 replaces what is not UTF-8 without a word.
+        file.getOptionsBuilder().setJavaStringCheckUtf8(true);
+        names.addProtobuf(file);
         try {
             var built = FileDescriptor.buildFrom(file.build(), files.values().toArray(FileDescriptor[]::new), true);
             files.put(name, built);
@@ -87,7 +109,7 @@ final class ProtoFiles {
     }
 
     private static FileDescriptorProto.Builder parse(String name, String text) {
-        var parsed = ProtoParser.Companion.parse(Location.Companion.get(name), text);
+        var parsed = ProtoParser.Companion.parse(Location.Companion.get(name), ProtoText.forParser(text));
         var file = FileDescriptorProto.newBuilder()
                 .setPackage(Objects.toString(parsed.getPackageName(), ""))
                 .setSyntax(Objects.toString(parsed.getSyntax(), "proto2"))
@@ -98,13 +120,19 @@ final class ProtoFiles {
         return file;
     }
 
-    private static void addTypes(List<TypeElement> types, boolean isProto3, Consumer<DescriptorProto> messages, Consumer<EnumDescriptorProto> enums) {
+    private static void addTypes(
+            List<TypeElement> types,
+            boolean isProto3,
+            Consumer<DescriptorProto> messages,
+            Consumer<EnumDescriptorProto> enums) {
         for (var type : types) {
             if (type instanceof MessageElement message) {
                 messages.accept(message(message, isProto3));
             } else if (type instanceof EnumElement constants) {
                 var built = EnumDescriptorProto.newBuilder().setName(type.getName());
-                constants.getConstants().forEach(each -> built.addValueBuilder().setName(each.getName()).setNumber(each.getTag()));
+                constants.getConstants().forEach(each -> built.addValueBuilder()
+                        .setName(each.getName())
+                        .setNumber(each.getTag()));
                 enums.accept(built.build());
             }
         }
@@ -113,6 +141,8 @@ final class ProtoFiles {
     private static DescriptorProto message(MessageElement parsed, boolean isProto3) {
         var message = DescriptorProto.newBuilder().setName(parsed.getName());
         addTypes(parsed.getNestedTypes(), isProto3, message::addNestedType, message::addEnumType);
+        // The real oneofs must come before those that stand for optional fields.
+        parsed.getOneOfs().forEach(oneOf -> message.addOneofDeclBuilder().setName(oneOf.getName()));
         for (var field : parsed.getFields()) {
             var added = addField(message, field);
             if (isProto3 && field.getLabel() == Field.Label.OPTIONAL) {
@@ -121,9 +151,10 @@ final class ProtoFiles {
                 message.addOneofDeclBuilder().setName("optional_of_" + field.getName());
             }
         }
-        for (var oneOf : parsed.getOneOfs()) {
-            oneOf.getFields().forEach(field -> addField(message, field).setOneofIndex(message.getOneofDeclCount()));
-            message.addOneofDeclBuilder().setName(oneOf.getName());
+        for (int i = 0; i < parsed.getOneOfs().size(); i++) {
+            for (var field : parsed.getOneOfs().get(i).getFields()) {
+                addField(message, field).setOneofIndex(i);
+            }
         }
         return message.build();
     }
@@ -135,7 +166,8 @@ final class ProtoFiles {
             entry.getOptionsBuilder().setMapEntry(true);
             addField(entry, "key", 1, map.group(1));
             addField(entry, "value", 2, map.group(2));
-            return addField(message, parsed.getName(), parsed.getTag(), entry.getName()).setLabel(FieldDescriptorProto.Label.LABEL_REPEATED);
+            return addField(message, parsed.getName(), parsed.getTag(), entry.getName())
+                    .setLabel(FieldDescriptorProto.Label.LABEL_REPEATED);
         }
         var field = addField(message, parsed.getName(), parsed.getTag(), parsed.getType());
         if (parsed.getLabel() == Field.Label.REPEATED) {
@@ -146,8 +178,12 @@ final class ProtoFiles {
         return field;
     }
 
-    private static FieldDescriptorProto.Builder addField(DescriptorProto.Builder message, String name, int number, String type) {
-        var field = message.addFieldBuilder().setName(name).setNumber(number).setLabel(FieldDescriptorProto.Label.LABEL_OPTIONAL);
+    private static FieldDescriptorProto.Builder addField(
+            DescriptorProto.Builder message, String name, int number, String type) {
+        var field = message.addFieldBuilder()
+                .setName(name)
+                .setNumber(number)
+                .setLabel(FieldDescriptorProto.Label.LABEL_OPTIONAL);
         return SCALAR.matcher(type).matches()
                 ? field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
                 : field.setTypeName(type);

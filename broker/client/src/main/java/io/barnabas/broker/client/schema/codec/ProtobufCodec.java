@@ -1,23 +1,21 @@
 package io.barnabas.broker.client.schema.codec;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.io.ByteArrayOutputStream;
-import java.util.stream.Collectors;
 import java.util.Comparator;
-import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
-import java.util.stream.Stream;
-
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Descriptors.FileDescriptor;
 
 /**
  * Protobuf, with or without the path of its message before it: a count and so many indexes, or one 0 for the first
@@ -55,7 +53,9 @@ record ProtobufCodec(FileDescriptor file, Descriptor chosen, boolean writesPath)
 
     /** A path does not count the entries of maps. */
     private static List<Descriptor> nested(Descriptor message) {
-        return message.getNestedTypes().stream().filter(type -> !type.getOptions().getMapEntry()).toList();
+        return message.getNestedTypes().stream()
+                .filter(type -> !type.getOptions().getMapEntry())
+                .toList();
     }
 
     @Override
@@ -109,7 +109,10 @@ record ProtobufCodec(FileDescriptor file, Descriptor chosen, boolean writesPath)
         if (writesPath) {
             var path = new ArrayList<Integer>();
             for (var step = withoutPath(); step != null; step = step.getContainingType()) {
-                path.add(0, (step.getContainingType() == null ? file.getMessageTypes() : nested(step.getContainingType())).indexOf(step));
+                path.add(
+                        0,
+                        (step.getContainingType() == null ? file.getMessageTypes() : nested(step.getContainingType()))
+                                .indexOf(step));
             }
             if (path.equals(List.of(0))) {
                 path.clear();

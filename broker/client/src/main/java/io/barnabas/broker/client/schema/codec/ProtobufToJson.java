@@ -1,22 +1,22 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.HashSet;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.barnabas.broker.client.schema.SchemaException;
 
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
+import io.barnabas.broker.client.schema.SchemaException;
 
 /** Decodes one message. Fields have the names of the schema, or their numbers if it does not have them. */
 final class ProtobufToJson {
@@ -47,6 +47,11 @@ final class ProtobufToJson {
     /** Goes through the data without keeping any, and returns the values so far. */
     private static long count(Descriptor type, CodedInputStream in, int depth, long before) throws IOException {
         long values = before + VALUES_OF_A_MESSAGE + type.getFields().size();
+        var mapValue = type.getOptions().getMapEntry() ? type.findFieldByNumber(2) : null;
+        if (mapValue != null && mapValue.getType() == FieldDescriptor.Type.MESSAGE) {
+            // It is shown even if the data leaves it out.
+            values += mapValue.getMessageType().getFields().size();
+        }
         var seen = new HashSet<Integer>();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
@@ -67,7 +72,9 @@ final class ProtobufToJson {
                 in.popLimit(outer);
             } else {
                 in.skipField(tag);
-                values += field == null ? VALUES_OF_A_MESSAGE : isDelimited && field.isPackable() ? (in.getTotalBytesRead() - from) / 2 + 1 : 1;
+                values += field == null
+                        ? VALUES_OF_A_MESSAGE
+                        : isDelimited && field.isPackable() ? (in.getTotalBytesRead() - from) / Integer.BYTES + 1 : 1;
             }
             if (values > MAX_VALUES) {
                 throw new SchemaException("The message has too many values to be decoded.");
@@ -96,11 +103,16 @@ final class ProtobufToJson {
         if (name.equals(TIMESTAMP)
                 && valueOf(message, 1) instanceof Long seconds
                 && valueOf(message, 2) instanceof Integer nanos
-                && seconds >= Instant.MIN.getEpochSecond() && seconds <= Instant.MAX.getEpochSecond() && nanos >= 0 && nanos < NANOS) {
+                && seconds >= Instant.MIN.getEpochSecond()
+                && seconds <= Instant.MAX.getEpochSecond()
+                && nanos >= 0
+                && nanos < NANOS) {
             out.writeString(Instant.ofEpochSecond(seconds, nanos).toString());
             return true;
         }
-        if (name.equals(DECIMAL) && valueOf(message, 1) instanceof ByteString unscaled && valueOf(message, 3) instanceof Integer scale) {
+        if (name.equals(DECIMAL)
+                && valueOf(message, 1) instanceof ByteString unscaled
+                && valueOf(message, 3) instanceof Integer scale) {
             JsonOutput.writeDecimal(out, unscaled.toByteArray(), scale);
             return true;
         }

@@ -1,0 +1,177 @@
+package io.barnabas.broker.client.schema;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.client.schema.SchemaSamples.hex;
+import static io.barnabas.broker.client.schema.SchemaSamples.jsonSchema;
+import static io.barnabas.broker.client.schema.SchemaSamples.quoted;
+import static io.barnabas.broker.client.schema.SchemaSamples.refused;
+import static io.barnabas.broker.client.schema.SchemaSamples.roundTrip;
+import static io.barnabas.broker.client.schema.SchemaType.AVRO;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+class SchemaRegistryTest {
+    private static final String INT = "{'schema':'\\'int\\''}";
+
+    private final Map<String, HttpHandler> paths = new ConcurrentHashMap<>();
+    private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> credentials = new CopyOnWriteArrayList<>();
+    private final HttpServer server =
+            HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+    private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
+
+    SchemaRegistryTest() throws IOException {
+        server.createContext("/", exchange -> {
+            asked.add(exchange.getRequestURI().getPath());
+            credentials.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+            paths.getOrDefault(exchange.getRequestURI().getPath(), answer(404, "{}"))
+                    .handle(exchange);
+        });
+        server.start();
+        paths.put("/schemas/ids/1", answer(200, INT));
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private HttpHandler answer(int status, String json) {
+        return exchange -> {
+            byte[] body = quoted(json).getBytes(UTF_8);
+            exchange.getResponseHeaders().add("Location", url + "/schemas/ids/1");
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        };
+    }
+
+    private static SchemaRegistry registry(String urls, Map<String, String> keys) {
+        return new SchemaRegistry(() -> new RegistryClient(urls, keys));
+    }
+
+    private HttpHandler protobuf(String text, String subject) {
+        return answer(
+                200,
+                "{'id':9,'schemaType':'PROTOBUF','schema':'" + text + "','references':["
+                        + (subject == null ? "" : "{'name':'" + subject + "','subject':'" + subject + "','version':1}")
+                        + "]}");
+    }
+
+    @Test
+    void schemasAreKeptWithTheirIds() {
+        var registry = registry(url, Map.of());
+        assertArrayEquals(hex("000000000102"), registry.byId("1").await().encode("1"));
+        assertEquals("1", registry.byId("1").await().codec().decode(hex("02")));
+        refused("no id", () -> registry.byId("../1").await());
+        assertEquals(List.of("/schemas/ids/1"), asked);
+        refused("does not have the schema 2", () -> registry.byId("2").await());
+        var guid = new UUID(1, 2).toString();
+        paths.put("/schemas/guids/" + guid, answer(200, INT));
+        assertEquals(AVRO, registry.byId(guid).await().codec().type());
+    }
+
+    @Test
+    void referencesAreFollowedOnceEvenInACycle() {
+        paths.put("/subjects/t-value/versions/latest", protobuf("message M { optional A a=1; }", "a"));
+        paths.put("/subjects/a/versions/1", protobuf("message A { optional B b=1; }", "b"));
+        paths.put("/subjects/b/versions/1", protobuf("message B { optional int32 n=1; }", "a"));
+        var schema = registry(url, Map.of()).latest("t-value").await();
+        assertEquals(9, schema.id());
+        roundTrip(schema.codec(), "{'a':{'b':{'n':1}}}");
+        assertEquals(3, asked.size());
+    }
+
+    @Test
+    void credentialsAreSent() {
+        registry(url, Map.of("basic.auth.user.info", "u:p")).byId("1").await();
+        registry(url.replace("//", "//u:p%40+@"), Map.of()).byId("1").await();
+        registry(url, Map.of("schema.registry.bearer.auth.token", "t"))
+                .byId("1")
+                .await();
+        assertEquals(List.of("Basic dTpw", "Basic dTpwQCs=", "Bearer t"), credentials);
+    }
+
+    @Test
+    void noMessageHasThePassword() {
+        paths.put("/schemas/ids/2", answer(401, "secret"));
+        paths.put("/schemas/ids/3", answer(500, "secret"));
+        paths.put("/schemas/ids/4", answer(200, "secret"));
+        paths.put("/schemas/ids/5", exchange -> exchange.close());
+        for (var id : List.of("2", "3", "4", "5")) {
+            var message = refused("", () -> registry(url.replace("//", "//u:secret@"), Map.of())
+                    .byId(id)
+                    .await());
+            assertFalse(message.contains("secret"), message);
+        }
+        for (var password : List.of("secret/x", "1/secret", "secret@x", "secret,x", "secret x", "secret#")) {
+            var message =
+                    refused("form", () -> new RegistryClient(url.replace("//", "//u:" + password + "@"), Map.of()));
+            assertFalse(message.contains("secret"), message);
+        }
+    }
+
+    @Test
+    void theSecondUrlFollowsADeadOne() {
+        paths.put("/dead/schemas/ids/1", exchange -> exchange.close());
+        assertEquals(
+                AVRO,
+                registry(url + "/dead, " + url + "/", Map.of())
+                        .byId("1")
+                        .await()
+                        .codec()
+                        .type());
+    }
+
+    @Test
+    void anErrorForOneIdIsNoOutage() {
+        paths.put("/schemas/ids/2", answer(500, "{}"));
+        var registry = registry(url, Map.of());
+        refused("500", () -> registry.byId("2").await());
+        assertEquals(AVRO, registry.byId("1").await().codec().type());
+    }
+
+    @Test
+    void neitherARedirectNorARefIsFollowed() {
+        paths.put("/schemas/ids/2", answer(302, "{}"));
+        refused("302", () -> registry(url, Map.of()).byId("2").await());
+        for (var target : List.of(url + "/schemas/ids/1", "classpath:draft-07/schema", "resource:draft-07/schema")) {
+            refused("", jsonSchema("{'$ref':'" + target + "'}"), "{}");
+            refused("", jsonSchema("{'$schema':'" + target + "'}"), "{}");
+        }
+        assertEquals(List.of("/schemas/ids/2"), asked);
+    }
+
+    @Test
+    void aCallerNeedNotWaitForARegistryThatHangs() {
+        var released = new Semaphore(0);
+        paths.put("/schemas/ids/2", exchange -> {
+            released.acquireUninterruptibly();
+            answer(200, INT).handle(exchange);
+        });
+        var lookup = registry(url, Map.of()).byId("2");
+        try {
+            assertEquals(Optional.empty(), lookup.await(50));
+        } finally {
+            released.release();
+        }
+        assertEquals(AVRO, lookup.await().codec().type());
+    }
+}
