@@ -111,6 +111,8 @@ class SchemaDamageTest {
         refused("UTF-8", () -> avro("'string'").decode(hex("02ff")));
         refused("UTF-8", () -> proto("message M { optional string s=1; }").decode(hex("0a01ff")));
         refused("surrogate", avro("{'type':'map','values':'int'}"), "{'\\ud800':1}");
+        refused("no JSON", avro("'int'"), "1 2");
+        refused("empty", avro("'null'"), " ");
         refused("surrogate", jsonSchema("{}"), "['\\ud800']");
     }
 
@@ -171,6 +173,20 @@ class SchemaDamageTest {
                 "too long",
                 jsonSchema("{'$ref':'#/definitions/d0','definitions':{" + levels + ",'d50':{'type':'string'}}}"),
                 "1");
+    }
+
+    @Test
+    void itemsWithOneHashDoNotStall() {
+        var codec = jsonSchema("{'uniqueItems':true}");
+        refused("unique", codec, "[[1],[1]]");
+        var items = repeated(
+                100_000,
+                ",",
+                i -> "'"
+                        + Integer.toBinaryString(i + (1 << 17))
+                                .replace("0", "Aa")
+                                .replace("1", "BB") + "'");
+        refused("too long", codec, "[" + items + "]");
     }
 
     @Test

@@ -34,7 +34,7 @@ class SchemaRegistryTest {
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final List<String> credentials = new CopyOnWriteArrayList<>();
     private final HttpServer server =
-            HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+            HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
     private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
 
     SchemaRegistryTest() throws IOException {

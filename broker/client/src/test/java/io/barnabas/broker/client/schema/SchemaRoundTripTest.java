@@ -73,6 +73,13 @@ class SchemaRoundTripTest {
     }
 
     @Test
+    void zeroKeepsItsSign() {
+        roundTrip(avro("{'type':'array','items':'double'}"), "[-0.0,0.0]");
+        roundTrip(proto("syntax='proto3'; message M { float f=1; }"), "{'f':-0.0}");
+        roundTrip(jsonSchema("{'maximum':0}"), "-0.0");
+    }
+
+    @Test
     void protobufKeepsEveryValue() {
         var codec = proto(SchemaSamples.PROTO_TEXT);
         roundTrip(codec, SchemaSamples.PROTO_LINE);

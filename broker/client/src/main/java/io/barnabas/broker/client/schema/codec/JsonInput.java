@@ -10,8 +10,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -46,12 +48,27 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
             .build();
 
     static JsonNode parse(String json) throws IOException {
-        var tree = MAPPER.readTree(json);
-        if (tree.isMissingNode()) {
+        JsonNode tree;
+        try (var in = new NegativeZeroParser(MAPPER.createParser(json))) {
+            tree = MAPPER.readTree(in);
+        }
+        if (tree == null) {
             throw new IOException("it is empty");
         }
         root(tree).check();
         return tree;
+    }
+
+    /** A BigDecimal has no -0.0. The mapper makes a double only of what the parser calls no number. */
+    private static final class NegativeZeroParser extends JsonParserDelegate {
+        NegativeZeroParser(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public boolean isNaN() throws IOException {
+            return getText().equals("-0.0");
+        }
     }
 
     static JsonInput root(JsonNode tree) {
@@ -149,8 +166,8 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
         if (node.isTextual() && node.textValue().matches("NaN|-?Infinity")) {
             return Double.parseDouble(node.textValue());
         }
-        if (node.isDouble() && !Double.isFinite(node.doubleValue())) {
-            // Avro has parsed such a default already.
+        if (node.isDouble() && (node.doubleValue() == 0 || !Double.isFinite(node.doubleValue()))) {
+            // It is -0.0, or a default that Avro has parsed already.
             return node.doubleValue();
         }
         double number = isFloat ? decimal().floatValue() : decimal().doubleValue();

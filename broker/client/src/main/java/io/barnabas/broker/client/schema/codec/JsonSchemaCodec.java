@@ -3,6 +3,7 @@ package io.barnabas.broker.client.schema.codec;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.AbstractList;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
@@ -99,7 +102,7 @@ final class JsonSchemaCodec implements FormatCodec {
                 super.evaluationPathAddLast(keyword);
             }
         };
-        schema.validate(context, input.node());
+        schema.validate(context, watched(input.node()));
         if (!context.getErrors().isEmpty()) {
             var error = context.getErrors().get(0);
             var field = error.getInstanceLocation().toString().replaceFirst("^\\$\\.?", "");
@@ -138,6 +141,31 @@ final class JsonSchemaCodec implements FormatCodec {
                 .max(Comparator.comparingInt(each -> each.getKey().length()))
                 .map(Map.Entry::getValue)
                 .orElse(null);
+    }
+
+    /** Returns a copy whose arrays look at the time. uniqueItems compares all items that have the same hash. */
+    private JsonNode watched(JsonNode node) {
+        if (node.isObject()) {
+            var copy = JsonNodeFactory.instance.objectNode();
+            node.properties().forEach(field -> copy.set(field.getKey(), watched(field.getValue())));
+            return copy;
+        }
+        if (!node.isArray()) {
+            return node;
+        }
+        var items = node.valueStream().map(this::watched).toList();
+        return new ArrayNode(JsonNodeFactory.instance, new AbstractList<>() {
+            @Override
+            public JsonNode get(int index) {
+                requireTime();
+                return items.get(index);
+            }
+
+            @Override
+            public int size() {
+                return items.size();
+            }
+        });
     }
 
     private RegularExpression withDeadline(String expression) {
