@@ -126,6 +126,7 @@ async function avro() {
   const json = `{"id":${BIG},"to":{"city":{"name":"Köln"}},"note":null,"either":{"double":1.5},"counts":{"a":1,"b":-2},"price":-12.34,"at":"${TIME}"}`;
   await ofLatest('confluent-avro', AVRO, 'AVRO', schema, references, value, json);
   await ofLatest('confluent-avro-guid', AVRO, 'AVRO', schema, references, value, json, IN_HEADER);
+  await ofLatest('confluent-avro-bytes', AVRO, 'AVRO', '"bytes"', [], Buffer.from('hello'), '"aGVsbG8="');
   await ofKafkaJs('kafkajs-avro', {type: 'AVRO', schema, references}, value, json);
   await ofConfluent('confluent-avro-string', AVRO, {autoRegisterSchemas: true}, 'text', '"text"');
 }

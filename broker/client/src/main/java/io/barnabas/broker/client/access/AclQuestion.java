@@ -40,7 +40,7 @@ public final class AclQuestion {
 
     private record Verdict(boolean allows, String decidedBy, String reason, Optional<AclBinding> acl) {}
 
-    /** @param sentence says what is allowed or not, and why */
+    /** Its sentence says what is allowed or not, and why. */
     public record AclAnswer(
             boolean allows, String decidedBy, String sentence, Optional<AclBinding> acl, List<String> notes) {}
 

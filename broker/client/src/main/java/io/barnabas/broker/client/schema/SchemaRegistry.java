@@ -79,7 +79,7 @@ public final class SchemaRegistry {
         }
     }
 
-    /** @param clients asked for each lookup, so that new credentials need no restart */
+    /** Asks for a client at each lookup, so that new credentials need no restart. */
     public SchemaRegistry(Supplier<RegistryClient> clients) {
         this.clients = clients;
         threads = new ThreadPoolExecutor(

@@ -33,7 +33,7 @@ public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, in
         return context.getSocketFactory();
     }
 
-    /** @param form the body of a POST; null for GET */
+    /** Sends a POST with a form, or a GET if that is null. */
     public Response call(Map<String, String> headers, String form) throws IOException {
         var http = (HttpURLConnection) uri.toURL().openConnection();
         try {

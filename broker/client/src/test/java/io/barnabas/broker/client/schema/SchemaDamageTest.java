@@ -91,7 +91,8 @@ class SchemaDamageTest {
 
     @Test
     void hugeLengthsAndCountsAreRefused() {
-        refused("too early", () -> avro("'bytes'").decode(hex("feffffff0f")));
+        refused("too early", () -> avro("{'type':'record','name':'R','fields':[{'name':'b','type':'bytes'}]}")
+                .decode(hex("feffffff0f")));
         refused("too early", () -> avro("{'type':'fixed','name':'F','size':2000000000}")
                 .decode(hex("00")));
         refused("more than", () -> avro("{'type':'array','items':'null'}").decode(hex("feffffffffffffff7f")));

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -44,6 +45,10 @@ final class JsonSchemaCodec implements FormatCodec {
 
     /** Only the first one is told. */
     private static final int MAX_ERRORS = 100;
+
+    /** Passes over quoted text, escapes, classes and "(?", and captures a bar or the end of a quantifier. */
+    private static final Pattern CHOICE = Pattern.compile(
+            "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\^?]?(?:\\\\.|[^]\\\\])*+]|\\(\\?|([|?*+}](?![?*+{]))");
 
     private final SchemaSource source;
     /** Guarded by this object, like the next field. Null until the first validation. */
@@ -172,8 +177,12 @@ final class JsonSchemaCodec implements FormatCodec {
         if (expression.length() > MAX_PATTERN_CHARS) {
             throw new SchemaException("A pattern may have " + MAX_PATTERN_CHARS + " characters.");
         }
-        var pattern = Pattern.compile(expression);
-        return text -> pattern.matcher(new WatchedText(text)).find();
+        // A pattern can backtrack without reading. An empty lookahead after each choice asks for the text's length.
+        var pattern = Pattern.compile(CHOICE.matcher(expression)
+                .replaceAll(token -> Matcher.quoteReplacement(token.group()) + (token.group(1) == null ? "" : "(?=)")));
+        return text -> pattern.matcher(new WatchedText(text))
+                .useTransparentBounds(true)
+                .find();
     }
 
     private void requireTime() {
@@ -211,6 +220,7 @@ final class JsonSchemaCodec implements FormatCodec {
 
         @Override
         public int length() {
+            requireTime();
             return text.length();
         }
 

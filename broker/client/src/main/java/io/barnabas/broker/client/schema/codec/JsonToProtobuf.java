@@ -25,6 +25,9 @@ final class JsonToProtobuf {
         if (values > ProtobufToJson.MAX_VALUES) {
             throw new SchemaException("The message has too many values to be encoded.");
         }
+        if (type.getFile().getName().endsWith(".placeholder.proto")) {
+            throw input.refusal("has the type " + type.getFullName() + ", whose import is missing");
+        }
         var message = DynamicMessage.newBuilder(type);
         if (type.getFullName().equals(ProtobufToJson.TIMESTAMP) && !input.node().isObject()) {
             var time = input.parsed("a time like 2026-01-31T12:00:00Z", text -> OffsetDateTime.parse(text)

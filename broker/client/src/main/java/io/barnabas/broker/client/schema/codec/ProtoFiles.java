@@ -40,9 +40,12 @@ final class ProtoFiles {
     private static final Pattern MAP = Pattern.compile("map<\\s*(\\S+?)\\s*,\\s*(\\S+?)\\s*>");
     private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
 
+    private static final String DECIMAL = "Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }";
+
     /** A registry knows these files without a reference. Each has one message. */
     private static final Map<String, String> KNOWN = Map.of(
-            "confluent/type/decimal.proto", "Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }",
+            "confluent/type/decimal.proto", DECIMAL,
+            "confluent/types/decimal.proto", DECIMAL,
             "google/type/date.proto", "Date { int32 year = 1; int32 month = 2; int32 day = 3; }",
             "google/type/timeofday.proto",
                     "TimeOfDay { int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4; }",
@@ -80,11 +83,12 @@ final class ProtoFiles {
     private FileDescriptor add(String name, String text) throws IOException {
         var file = BASE64.matcher(text).matches()
                 ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text)).toBuilder()
-                : parse(name, text);
+                : parse(name, text.replaceAll("\r\n?", "\n"));
         for (var imported : file.getDependencyList()) {
             if (KNOWN.containsKey(imported) && !files.containsKey(imported)) {
-                var packageName =
-                        imported.substring(0, imported.lastIndexOf('/')).replace('/', '.');
+                var packageName = imported.substring(0, imported.lastIndexOf('/'))
+                        .replace("/types", "/type")
+                        .replace('/', '.');
                 add(imported, "syntax = \"proto3\"; package " + packageName + "; message " + KNOWN.get(imported));
             }
         }
