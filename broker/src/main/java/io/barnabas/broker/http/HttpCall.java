@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
  */
 public record HttpCall(
         InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers, String form) {
+    /** Forms are read only below this path, so that other requests keep none while they wait. */
+    public static final String FORMS_PATH = "/api/actions/";
+
     static final int MAX_FORM_BYTES = 1 << 20;
     static final int MAX_HEADERS = 200;
 
@@ -79,6 +82,7 @@ public record HttpCall(
     /** The size of the form that follows the head; 0 if none does. */
     int formBytes() {
         if (!method.equals("POST")
+                || !uri.getPath().startsWith(FORMS_PATH)
                 || !headers.getOrDefault("Content-Type", "").startsWith("application/x-www-form-urlencoded")) {
             return 0;
         }

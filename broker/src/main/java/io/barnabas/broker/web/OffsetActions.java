@@ -12,6 +12,8 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 
 /** Resets and deletes the offsets of a group in one topic. */
@@ -62,12 +64,28 @@ final class OffsetActions {
         if (offsets.isEmpty()) {
             throw new IllegalArgumentException("The form has no offsets.");
         }
-        new AnyGroupOffsets(client, new Topics(client), form.text("group")).move(offsets);
+        var topics = new Topics(client);
+        int count = topics.existing(form.text("topic")).partitions().size();
+        // The coordinator would refuse this partition, but move the others.
+        for (var each : offsets.keySet()) {
+            if (each.partition() >= count) {
+                throw new ApiException(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                        "Topic " + each.topic() + " has no partition " + each.partition() + ".");
+            }
+        }
+        new AnyGroupOffsets(client, topics, form.text("group")).move(offsets);
         return "Reset the offsets in " + form.text("topic") + ".";
     }
 
     static String delete(Parameters form, Client client) {
-        new AnyGroupOffsets(client, new Topics(client), form.text("group")).delete(form.text("topic"));
-        return "Deleted the offsets in " + form.text("topic") + ".";
+        var topics = new Topics(client);
+        var topic = topics.existing(form.text("topic")).name();
+        var offsets = new AnyGroupOffsets(client, topics, form.text("group"));
+        if (offsets.current().keySet().stream().noneMatch(each -> each.topic().equals(topic))) {
+            throw new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "The group has no offsets in " + topic + ".");
+        }
+        offsets.delete(topic);
+        return "Deleted the offsets in " + topic + ".";
     }
 }

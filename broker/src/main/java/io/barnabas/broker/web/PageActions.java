@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** The changes that a visitor can ask for. The brokers decide by the visitor's ACLs; this class guards and logs. */
 final class PageActions {
-    static final String PATH = "/api/actions/";
+    static final String PATH = HttpCall.FORMS_PATH;
 
     private static final Logger LOG = LoggerFactory.getLogger(PageActions.class);
     private static final int MAX_LOGGED_CHARS = 500;
@@ -96,7 +96,8 @@ final class PageActions {
     }
 
     private static String shortened(String text) {
-        return TerminalEscapes.name(
-                text.length() > MAX_LOGGED_CHARS ? text.substring(0, MAX_LOGGED_CHARS) + "..." : text);
+        // An escape is six times as long as its character.
+        var escaped = TerminalEscapes.name(text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS + 1)));
+        return escaped.length() > MAX_LOGGED_CHARS ? escaped.substring(0, MAX_LOGGED_CHARS) + "..." : escaped;
     }
 }

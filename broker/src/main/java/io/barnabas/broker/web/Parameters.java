@@ -20,14 +20,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShown, Optional<SchemaRegistry> schemas) {
     private static final int MAX_LINES = 10_000;
+    private static final int MAX_PARAMETERS = 100;
+    private static final int MAX_QUOTED_CHARS = 100;
 
     /** @param query as the client sent it; null if there is none */
     static Parameters parse(String query, int nodeId, boolean recordsAreShown) {
         var values = new HashMap<String, String>();
-        for (var pair : query == null || query.isEmpty() ? new String[0] : query.split("&")) {
+        var pairs = query == null || query.isEmpty() ? new String[0] : query.split("&", MAX_PARAMETERS + 1);
+        if (pairs.length > MAX_PARAMETERS) {
+            throw new IllegalArgumentException("A request may have at most " + MAX_PARAMETERS + " parameters.");
+        }
+        for (var pair : pairs) {
+            if (pair.isEmpty()) {
+                continue;
+            }
             int equals = pair.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("The query has \"" + pair + "\" instead of NAME=VALUE.");
+                var quoted = pair.length() > MAX_QUOTED_CHARS ? pair.substring(0, MAX_QUOTED_CHARS) + "..." : pair;
+                throw new IllegalArgumentException("The query has \"" + quoted + "\" instead of NAME=VALUE.");
             }
             values.put(pair.substring(0, equals), URLDecoder.decode(pair.substring(equals + 1), UTF_8));
         }

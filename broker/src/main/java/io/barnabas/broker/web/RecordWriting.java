@@ -3,6 +3,7 @@ package io.barnabas.broker.web;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RecordPartitioner;
@@ -47,6 +48,15 @@ final class RecordWriting {
         return "Wrote offset " + result.baseOffset() + " of partition " + partition + ".";
     }
 
+    static boolean needsRegistry(Parameters form) {
+        return Stream.of(RecordPart.values())
+                .anyMatch(part -> encoding(form, part).equals("schema"));
+    }
+
+    private static String encoding(Parameters form, RecordPart part) {
+        return form.filled(part.word() + "As").orElse("text");
+    }
+
     /** Before any schema is asked for, whose fields an error would name. */
     private static void requireWrite(Client client, String topic) {
         int rights = client.metadataWithRights(List.of(topic)).topics().get(0).topicAuthorizedOperations();
@@ -57,11 +67,15 @@ final class RecordWriting {
     }
 
     private static ByteBuffer content(Parameters form, RecordPart part) {
-        if (!form.has(part.word())) {
+        var encoding = encoding(form, part);
+        if (!List.of("text", "schema", "null").contains(encoding)) {
+            throw new IllegalArgumentException("The parameter " + part.word() + "As must be text, schema or null.");
+        }
+        if (!form.has(part.word()) || encoding.equals("null")) {
             return null;
         }
         var text = form.text(part.word());
-        if (!form.filled(part.word() + "As").orElse("text").equals("schema")) {
+        if (encoding.equals("text")) {
             return UTF_8.encode(text);
         }
         var schema = form.schemas()

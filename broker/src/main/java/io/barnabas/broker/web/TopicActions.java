@@ -1,5 +1,6 @@
 package io.barnabas.broker.web;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,18 @@ final class TopicActions {
         var configs = configs(form);
         if (configs.isEmpty()) {
             throw new IllegalArgumentException("Name a config as KEY=VALUE.");
+        }
+        // A broker accepts the removal of a key that does not exist.
+        var unknown = new HashSet<>(configs.keySet());
+        client.configs()
+                .describe(ConfigAdmin.Type.TOPIC, List.of(form.text("topic")), false)
+                .get(0)
+                .configs()
+                .forEach(config -> unknown.remove(config.name()));
+        for (var key : unknown) {
+            if (configs.get(key) == null) {
+                throw new IllegalArgumentException("The topic has no config " + key + ".");
+            }
         }
         client.configs().alter(ConfigAdmin.Type.TOPIC, form.text("topic"), configs);
         return "Changed " + String.join(", ", configs.keySet()) + ".";

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
@@ -36,6 +37,7 @@ public final class WebPage {
     private static final String JSON = "application/json; charset=utf-8";
     private static final String API = "/api/";
     private static final int SHOWN_HOST_CHARS = 260;
+    private static final int MAX_ENCODINGS = 2;
 
     private static final String LOGIN = API + "login";
     private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
@@ -60,7 +62,7 @@ public final class WebPage {
     /** A search may take seconds, so one turn is kept free of them. */
     private final Semaphore searches = new Semaphore(PageTurns.AT_A_TIME - 1);
 
-    private final Semaphore actions = new Semaphore(PageTurns.AT_A_TIME - 1);
+    private final Semaphore encodings = new Semaphore(MAX_ENCODINGS);
     private final Site site;
     private final HostNames names;
     private final VisitorAuthenticator visitors;
@@ -181,7 +183,7 @@ public final class WebPage {
         } catch (ApiException e) {
             return refuse(call, e);
         } catch (RuntimeException e) {
-            LOG.error("The request for {} failed unexpectedly", call.uri(), e);
+            LOG.error("The request {} failed unexpectedly", call, e);
             return error(500, "The request failed unexpectedly. The log of the broker has the details.");
         }
         if (answer instanceof OneRecord.Download download) {
@@ -219,22 +221,37 @@ public final class WebPage {
         }
     }
 
-    /** One at a time, because an action may wait for the registry. */
+    /** An action that may wait for the registry runs after its turn, so that no other request waits with it. */
     private HttpReply act(HttpCall call) {
-        return inTurn(call, () -> {
+        var afterTurn = new AtomicReference<Supplier<Object>>();
+        var reply = inTurn(call, () -> {
             var visitor = visitors.admit(call);
             var form = Parameters.parse(call.form(), site.nodeId(), false).with(schemas);
-            if (!actions.tryAcquire()) {
-                throw new ApiException(
-                        ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                        "Another action is running on this node. Try again in a moment.");
+            Supplier<Object> action = () -> {
+                try (var client = site.connect(visitor.security())) {
+                    return PageActions.run(call, visitor.name(), form, client);
+                }
+            };
+            if (!RecordWriting.needsRegistry(form)) {
+                return action.get();
             }
-            try (var client = site.connect(visitor.security())) {
-                return PageActions.run(call, visitor.name(), form, client);
-            } finally {
-                actions.release();
-            }
+            afterTurn.set(action);
+            return Answer.of();
         });
+        return afterTurn.get() == null ? reply : respond(call, () -> withRegistry(afterTurn.get()));
+    }
+
+    private Object withRegistry(Supplier<Object> action) {
+        if (!encodings.tryAcquire()) {
+            throw new ApiException(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                    "Other records are being encoded on this node. Try again in a moment.");
+        }
+        try {
+            return action.get();
+        } finally {
+            encodings.release();
+        }
     }
 
     private HttpReply refuse(HttpCall call, ApiException refusal) {
@@ -259,9 +276,13 @@ public final class WebPage {
             case TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED,
+                    TOPIC_DELETION_DISABLED,
                     SECURITY_DISABLED -> 403;
             case SASL_AUTHENTICATION_FAILED -> 401;
-            case INVALID_PARTITIONS,
+            case INVALID_CONFIG,
+                    INVALID_GROUP_ID,
+                    INVALID_PARTITIONS,
+                    RECORD_LIST_TOO_LARGE,
                     INVALID_REPLICATION_FACTOR,
                     INVALID_TOPIC_EXCEPTION,
                     INVALID_RECORD,

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -51,6 +52,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Paging, the limits of a search, the states of transactions, and downloads. */
 @Tag("slow")
 class RecordPagesIT {
+    private static final PageSettings NO_ACTIONS =
+            new PageSettings(RecordReaders.NONE, Optional.empty(), Optional.empty());
     private static final int PARTITIONS = 4;
     private static final long PLENTY = 1L << 40;
     private static final Limits UNLIMITED = new Limits(PLENTY, PLENTY, 1 << 20);
@@ -129,7 +132,7 @@ class RecordPagesIT {
     }
 
     private static Site site(RecordReaders readers) {
-        return new Site(1, address(), List::of, List.of(), readers, PageAccess.OPEN);
+        return new Site(1, address(), List::of, List.of(), readers, PageAccess.OPEN, NO_ACTIONS);
     }
 
     private static AdminEndpoint serve(Site site) throws Exception {
@@ -145,7 +148,8 @@ class RecordPagesIT {
     }
 
     private static JsonNode read(Client client, Map<String, String> values, Limits limits) {
-        return JSON.valueToTree(Records.read(new Parameters(values, 1, true), client, limits, UNLIMITED));
+        return JSON.valueToTree(
+                Records.read(new Parameters(values, 1, true, Optional.empty()), client, limits, UNLIMITED));
     }
 
     private static List<Stored> records(JsonNode answer) {
@@ -255,7 +259,8 @@ class RecordPagesIT {
                 },
                 List.of(),
                 RecordReaders.ALL,
-                PageAccess.OPEN);
+                PageAccess.OPEN,
+                NO_ACTIONS);
         var search = query("gaps", "from", "newest", "search", "needle");
         try (var other = serve(slowAtFirst)) {
             var client = PageClient.at(other.port());
@@ -300,7 +305,8 @@ class RecordPagesIT {
                             page.ask(200, "records", query("paid", "from", "newest"))
                                     .findValuesAsText("transaction")));
             try (var client = site(RecordReaders.ALL).connect(ClientSecurity.NONE)) {
-                var all = new Parameters(Map.of("topic", "paid", "from", "newest", "limit", "9"), 1, true);
+                var all = new Parameters(
+                        Map.of("topic", "paid", "from", "newest", "limit", "9"), 1, true, Optional.empty());
                 JsonNode hurried = JSON.valueToTree(Records.read(all, client, UNLIMITED, new Limits(0, 0, 1)));
                 assertEquals(Collections.nCopies(6, "unknown"), hurried.findValuesAsText("transaction"));
             }
