@@ -62,8 +62,8 @@ function checkForm() {
 /** The SCRAM users, the ACLs and the quotas. */
 export function access() {
   const users = section('Users', [
-    {title: 'User', value: (/** @type {User} */ user) => user.name, wide: true},
-    {title: 'Mechanisms', value: (/** @type {User} */ user) => user.mechanisms.join(', ')},
+    {title: 'User', value: (/** @type {User} */ user) => user.name},
+    {title: 'Mechanisms', value: (/** @type {User} */ user) => user.mechanisms.join(', '), wide: true},
   ], (/** @type {User} */ user) => user.name);
   const acls = section('ACLs', ['Principal', 'Permission', 'Operation', 'Resource', 'Host'].map(title =>
     ({title, value: (/** @type {Acl} */ acl) => acl[title.toLowerCase()], wide: title === 'Resource'})),

@@ -9,6 +9,9 @@ import {ask} from './server.js';
 /** @type {Promise<{actions: boolean, registry: boolean}> | null} */
 let known = null;
 
+// A form must not stay above a view that it is not about.
+addEventListener('hashchange', () => document.querySelector('dialog form:not([aria-busy])')?.closest('dialog')?.close());
+
 /** What the node lets this page do. */
 export function features() {
   known ??= ask('features').catch(() => {
@@ -68,8 +71,14 @@ export function problemOf(error) {
  */
 export function openDialog(title, fields, label, step) {
   const heading = element('h2', {id: 'dialog-title'}, title);
-  const dialog = /** @type {HTMLDialogElement} */ (element('dialog.card', {'aria-labelledby': 'dialog-title', close: () => dialog.remove()}));
-  const closer = (/** @type {string} */ text) => element('button.button', {type: 'button', click: () => dialog.close()}, text);
+  // A request that was sent cannot be cancelled, so the dialog stays to tell its result.
+  const isBusy = () => dialog.querySelector('[aria-busy]') !== null;
+  const dialog = /** @type {HTMLDialogElement} */ (element('dialog.card', {
+    'aria-labelledby': 'dialog-title',
+    cancel: (/** @type {Event} */ event) => isBusy() && event.preventDefault(),
+    close: () => dialog.remove(),
+  }));
+  const closer = (/** @type {string} */ text) => element('button.button', {type: 'button', click: () => isBusy() || dialog.close()}, text);
 
   /**
    * @param {(Node | string | null)[]} content

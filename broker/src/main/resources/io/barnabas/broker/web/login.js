@@ -38,5 +38,5 @@ export function loginForm(accepts) {
 /** Who is logged in, and a button to log out; null if nobody is. */
 export function visitor() {
   const known = session();
-  return known && element('span.visitor', {}, known.user, ' ', element('button', {click: logOut}, 'Log out'));
+  return known && element('span.visitor', {}, element('span', {title: known.user}, known.user), element('button', {click: logOut}, 'Log out'));
 }

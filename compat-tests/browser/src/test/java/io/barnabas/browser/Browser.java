@@ -24,6 +24,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
@@ -167,8 +168,29 @@ final class Browser implements AutoCloseable {
         });
     }
 
-    Object run(String script) {
-        return driver.executeScript(script);
+    /** Presses keys wherever the focus is. */
+    void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    void awaitTexts(String css, List<String> expected) {
+        await(css + " must be " + expected, () -> texts(css).equals(expected));
+    }
+
+    /** Waits until the text of an element that matches contains this. */
+    void awaitTextIn(String css, String text) {
+        await(css + " must have " + text, () -> texts(css).stream().anyMatch(one -> one.contains(text)));
+    }
+
+    void logIn(String page, String user, String password) {
+        open(page);
+        type("[name=user]", user);
+        type("[name=password]", password, Keys.ENTER);
+        awaitText("Log out");
+    }
+
+    Object run(String script, Object... arguments) {
+        return driver.executeScript(script, arguments);
     }
 
     String address() {
@@ -227,6 +249,13 @@ final class Browser implements AutoCloseable {
 
     void resize(int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
+    }
+
+    /** Sets the size of the page itself, which may be narrower than a window can be. */
+    void emulateScreen(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     void downloadTo(Path folder) {

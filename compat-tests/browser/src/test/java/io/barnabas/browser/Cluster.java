@@ -3,6 +3,7 @@ package io.barnabas.browser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,13 @@ final class Cluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Stops the cluster, adds lines to the configuration of its first node, and starts it again. */
+    void restartWith(String... lines) throws IOException, InterruptedException {
+        run("stop");
+        Files.write(data.resolve("node-1.properties"), List.of(lines), StandardOpenOption.APPEND);
+        run("start");
+    }
+
     private void run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program().toString(), "cluster"));
         command.addAll(List.of(arguments));
@@ -67,6 +75,19 @@ final class Cluster implements AutoCloseable {
         return Map.of(
                 "bootstrap.servers",
                 IntStream.rangeClosed(1, nodes).mapToObj(this::address).collect(Collectors.joining(",")));
+    }
+
+    /** The client settings of the user admin, if the cluster was started with {@code --secure}. */
+    Properties adminSettings() throws IOException {
+        var settings = new Properties();
+        try (var in = Files.newInputStream(data.resolve("admin.properties"))) {
+            settings.load(in);
+        }
+        return settings;
+    }
+
+    String adminPassword() throws IOException {
+        return adminSettings().getProperty("sasl.jaas.config").replaceFirst(".*password=\"([^\"]*)\".*", "$1");
     }
 
     private String address(int node) {

@@ -39,7 +39,7 @@ class LoginBrowserIT {
     void aVisitorLogsInSeesTheirTopicAndLogsOut() throws Exception {
         try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure");
                 var browser = Browser.start()) {
-            addUserAndTopics();
+            addUserAndTopics(cluster.adminSettings());
             browser.downloadTo(home);
             browser.open(cluster.page(1) + "#/topics");
             browser.type("[name=user]", "shop");
@@ -58,6 +58,8 @@ class LoginBrowserIT {
             var file = home.resolve("orders-0-0-value.bin");
             browser.await("The download must end", () -> file.toFile().length() > 0);
             assertEquals("of orders", Files.readString(file));
+            browser.run("await (await import('/web/dialog.js')).features()");
+            assertFalse(browser.text().contains("Write a record"), "there are no buttons while actions are off");
 
             browser.click("Overview");
             browser.awaitText("Sizes need the permission to describe the cluster.");
@@ -71,11 +73,7 @@ class LoginBrowserIT {
         }
     }
 
-    private void addUserAndTopics() throws Exception {
-        var settings = new Properties();
-        try (var in = Files.newInputStream(home.resolve("cluster/admin.properties"))) {
-            settings.load(in);
-        }
+    private void addUserAndTopics(Properties settings) throws Exception {
         try (var admin = Admin.create(settings);
                 var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);

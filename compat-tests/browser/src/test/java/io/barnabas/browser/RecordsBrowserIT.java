@@ -95,10 +95,6 @@ class RecordsBrowserIT {
         browser.open(cluster.page(1) + "#/topics/" + topic);
     }
 
-    private static void awaitTexts(String css, List<String> expected) {
-        browser.await(css + " must be " + expected, () -> browser.texts(css).equals(expected));
-    }
-
     @Test
     void aRecordIsShownAsItIs() throws Exception {
         String key = "order-123e4567-e89b-12d3-a456-426614174000";
@@ -120,14 +116,14 @@ class RecordsBrowserIT {
                         new ProducerRecord<>("exact", utf8("abcd"), new byte[] {0, -1, 65})));
         open("exact?from=beginning");
 
-        awaitTexts(VALUES, List.of(json, "int -2 ff ff ff fe", "null", "binary 00 ff 41"));
-        awaitTexts(".row .key", List.of(key, "long 9007199254740993 00 20 00 00 00 00 00 01", "empty", "abcd"));
+        browser.awaitTexts(VALUES, List.of(json, "int -2 ff ff ff fe", "null", "binary 00 ff 41"));
+        browser.awaitTexts(".row .key", List.of(key, "long 9007199254740993 00 20 00 00 00 00 00 01", "empty", "abcd"));
         assertEquals(
                 true,
                 browser.run("const key = document.querySelector('.key .text');"
                         + " return key.scrollWidth <= key.clientWidth && key.scrollHeight <= key.clientHeight"));
         browser.clickFirst(VALUES);
-        awaitTexts(".record .value pre", List.of("""
+        browser.awaitTexts(".record .value pre", List.of("""
                 {
                   "z": 10.50,
                   "2": 12345678901234.56789,
@@ -139,8 +135,9 @@ class RecordsBrowserIT {
                   ],
                   "s": "\\u00e4\\/\\",{"
                 }"""));
-        awaitTexts(".record .key pre", List.of(key));
-        awaitTexts(".record dt, .record dd", List.of("a", "1", "a", "<b>2</b>", "none", "null", "blank", "empty"));
+        browser.awaitTexts(".record .key pre", List.of(key));
+        browser.awaitTexts(
+                ".record dt, .record dd", List.of("a", "1", "a", "<b>2</b>", "none", "null", "blank", "empty"));
         browser.awaitText("timestamp 9007199254740993");
         browser.resize(1_280, 1_150);
         browser.screenshot("records-wide");
@@ -165,7 +162,7 @@ class RecordsBrowserIT {
                 }
             }
             open("paid");
-            awaitTexts(".row .cell", List.of("none" + "open", "abort" + "aborted", "commit"));
+            browser.awaitTexts(".row .cell", List.of("none" + "open", "abort" + "aborted", "commit"));
         }
     }
 
@@ -182,23 +179,23 @@ class RecordsBrowserIT {
                                 new ProducerRecord<byte[], byte[]>("paged", i % 3, 1_000L + i, null, utf8("n" + i)))
                         .toList());
         open("paged?limit=20");
-        awaitTexts(VALUES, downFrom(49, 20));
+        browser.awaitTexts(VALUES, downFrom(49, 20));
         assertFalse(browser.all("[name=previous]").get(0).isEnabled());
         browser.click("Next ›");
-        awaitTexts(VALUES, downFrom(29, 20));
+        browser.awaitTexts(VALUES, downFrom(29, 20));
         browser.reload();
-        awaitTexts(VALUES, downFrom(29, 20));
+        browser.awaitTexts(VALUES, downFrom(29, 20));
         browser.click("Next ›");
-        awaitTexts(VALUES, downFrom(9, 10));
+        browser.awaitTexts(VALUES, downFrom(9, 10));
         assertFalse(browser.all("[name=next]").get(0).isEnabled());
         browser.click("‹ Previous");
-        awaitTexts(VALUES, downFrom(29, 20));
+        browser.awaitTexts(VALUES, downFrom(29, 20));
         browser.back();
-        awaitTexts(VALUES, downFrom(9, 10));
+        browser.awaitTexts(VALUES, downFrom(9, 10));
         browser.choose("Partition", "1");
         browser.choose("From", "an offset");
         browser.type("[name=offset]", Keys.END, "15", Keys.ENTER);
-        awaitTexts(VALUES, List.of("n46", "n49"));
+        browser.awaitTexts(VALUES, List.of("n46", "n49"));
     }
 
     @Test
@@ -214,16 +211,16 @@ class RecordsBrowserIT {
                         inHeader));
         open("found?from=beginning");
         browser.type("[name=search]", " <i>Köln ", Keys.ENTER);
-        awaitTexts(".row .key", List.of("<i>köln", "far", "header"));
-        awaitTexts(".row mark", List.of("<i>köln"));
-        awaitTexts(".row .info", List.of("found in the value", "found in the headers"));
+        browser.awaitTexts(".row .key", List.of("<i>köln", "far", "header"));
+        browser.awaitTexts(".row mark", List.of("<i>köln"));
+        browser.awaitTexts(".row .info", List.of("found in the value", "found in the headers"));
         browser.awaitText("3 matches in 4 offsets");
         browser.clickFirst(".row:nth-child(2) button.value");
-        awaitTexts(".record mark", List.of("<i>KÖLN"));
+        browser.awaitTexts(".record mark", List.of("<i>KÖLN"));
         browser.choose("in", "headers");
-        awaitTexts(".row .key", List.of("header"));
+        browser.awaitTexts(".row .key", List.of("header"));
         browser.reload();
-        awaitTexts(".row .key", List.of("header"));
+        browser.awaitTexts(".row .key", List.of("header"));
     }
 
     @Test
@@ -252,7 +249,7 @@ class RecordsBrowserIT {
         String value = "<script>window.attacked=true</script>" + "0123456789 ä\n".repeat(80_000);
         write(1, List.of(new ProducerRecord<>("long", utf8(key), utf8(value))));
         open("long");
-        awaitTexts(".row .bytes .badge", List.of("cut"));
+        browser.awaitTexts(".row .bytes .badge", List.of("cut"));
         browser.clickFirst(VALUES);
         browser.awaitText("Cut: these are the first 1,048,576 of 1,120,037 bytes.");
 
