@@ -21,14 +21,12 @@ public interface RecordDecoder {
      * @param schemas returns the codec for an id, or throws {@link SchemaException}
      */
     static RecordDecoder through(Function<String, SchemaCodec> schemas) {
-        return (record, part) -> SchemaFrame.of(record, part).flatMap(frame -> {
-            DecodedPart decoded;
+        return (record, part) -> SchemaFrame.of(record, part).map(frame -> {
             try {
-                decoded = DecodedPart.of(frame.id(), schemas.apply(frame.id()), frame.data());
+                return DecodedPart.of(frame.id(), schemas.apply(frame.id()), frame.data());
             } catch (SchemaException e) {
-                decoded = new DecodedPart(frame.id(), null, null, e.getMessage());
+                return new DecodedPart(frame.id(), null, null, e.getMessage());
             }
-            return Optional.of(decoded).filter(found -> found.json() != null || !frame.mayBeLong());
         });
     }
 

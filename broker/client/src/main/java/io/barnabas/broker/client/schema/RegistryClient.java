@@ -188,7 +188,8 @@ public final class RegistryClient {
                 case HttpURLConnection.HTTP_OK ->
                     Objects.requireNonNullElse(JSON.std.mapFrom(response.body()), Map.of());
                 case HttpURLConnection.HTTP_NOT_FOUND ->
-                    throw new SchemaException("The registry does not have " + what + ".");
+                    throw new SchemaException("The registry does not have " + what + "."
+                            + (response.body().contains("error_code") ? "" : " Check its URL."));
                 case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
                     throw new SchemaException("The registry refuses " + what + " (HTTP status " + response.status()
                             + "). Check basic.auth.user.info or bearer.auth.token in the client file.");

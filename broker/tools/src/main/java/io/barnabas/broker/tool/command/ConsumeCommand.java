@@ -84,7 +84,7 @@ final class ConsumeCommand {
 
     private static void run(Call call) throws IOException {
         var decoding = new DecodingReport(
-                new SchemaOptions(call).decoder(), call.streams().err());
+                new SchemaOptions(call).decoder(), call.streams().err(), call.has(GROUP));
         // The JVM waits until the group has been left and everything is written.
         try (var interruption = new Interruption()) {
             new ConsumeCommand(call, interruption, decoding).consume();

@@ -16,10 +16,14 @@ final class DecodingReport {
 
     private final RecordDecoder decoder;
     private final PrintStream err;
+    private final boolean commits;
     private boolean hasNamedId;
+    private boolean hasStopped;
     private long failures;
 
-    DecodingReport(RecordDecoder decoder, PrintStream err) {
+    /** Takes whether a group commits what is printed. */
+    DecodingReport(RecordDecoder decoder, PrintStream err, boolean commits) {
+        this.commits = commits;
         this.decoder = decoder;
         this.err = err;
     }
@@ -35,8 +39,17 @@ final class DecodingReport {
                 err.println(place + " seems to have the schema id " + found.schemaId()
                         + ". --schema-registry URL decodes it.");
             }
+            if (commits && !hasStopped && found.problem() != null && found.type() == null) {
+                hasStopped = true;
+                err.println("The group stops before this record. Without --schema-registry, it goes past it.");
+            }
         });
         return decoded;
+    }
+
+    /** Whether a group must not go on, because the registry may have the schema at the next attempt. */
+    boolean hasStopped() {
+        return hasStopped;
     }
 
     /** Returns whether all was decoded that the user has asked for. */

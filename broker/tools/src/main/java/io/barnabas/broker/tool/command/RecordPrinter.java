@@ -6,6 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.client.schema.DecodedPart;
@@ -37,7 +38,7 @@ final class RecordPrinter implements PartitionReader.Sink {
 
     /** Whether more records should be printed, and the output is still open. */
     boolean wantsMore() {
-        return left > 0 && !out.checkError();
+        return left > 0 && !decoding.hasStopped() && !out.checkError();
     }
 
     void flush() {
@@ -46,30 +47,32 @@ final class RecordPrinter implements PartitionReader.Sink {
 
     @Override
     public boolean accept(TopicPartition partition, Record record, TimestampType type) {
-        if (left == 0) {
+        if (left == 0 || decoding.hasStopped()) {
+            return false;
+        }
+        var key = json || keys ? decoding.decode(partition, record, RecordPart.KEY) : Optional.<DecodedPart>empty();
+        var value = decoding.decode(partition, record, RecordPart.VALUE);
+        if (decoding.hasStopped()) {
             return false;
         }
         left--;
         if (json) {
             var line = new StringBuilder();
-            Json.write(describe(partition, record), line);
+            Json.write(describe(partition, record, key, value), line);
             out.print(line.append('\n'));
         } else {
             if (keys) {
-                write(partition, record, RecordPart.KEY);
+                write(key, record.key());
                 out.write('\t');
             }
-            write(partition, record, RecordPart.VALUE);
+            write(value, record.value());
             out.write('\n');
         }
         return true;
     }
 
-    private void write(TopicPartition partition, Record record, RecordPart part) {
-        write(decoding.decode(partition, record, part)
-                .map(DecodedPart::json)
-                .map(UTF_8::encode)
-                .orElse(part.of(record)));
+    private void write(Optional<DecodedPart> decoded, ByteBuffer raw) {
+        write(decoded.map(DecodedPart::json).map(UTF_8::encode).orElse(raw));
     }
 
     private void write(ByteBuffer bytes) {
@@ -84,7 +87,8 @@ final class RecordPrinter implements PartitionReader.Sink {
         }
     }
 
-    private Map<String, Object> describe(TopicPartition partition, Record record) {
+    private static Map<String, Object> describe(
+            TopicPartition partition, Record record, Optional<DecodedPart> key, Optional<DecodedPart> value) {
         Map<String, Object> described = new LinkedHashMap<>();
         described.put("topic", partition.topic());
         described.put("partition", partition.partition());
@@ -92,7 +96,7 @@ final class RecordPrinter implements PartitionReader.Sink {
         described.put("timestamp", record.timestamp());
         for (var part : RecordPart.values()) {
             put(described, part.word(), part.of(record));
-            decoding.decode(partition, record, part).ifPresent(decoded -> put(described, part, decoded));
+            (part == RecordPart.KEY ? key : value).ifPresent(decoded -> put(described, part, decoded));
         }
         if (!record.headers().isEmpty()) {
             Map<String, Object> headers = new LinkedHashMap<>();

@@ -1,6 +1,8 @@
 package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,6 +92,21 @@ class SchemaFilesIT {
         var decoded = node.run("consume framed" + avro());
         assertEquals(List.of(2, framed + "\n"), List.of(decoded.code(), decoded.out()));
         assertHas(decoded.err(), "offset 0 of framed-0 is not decoded. The data does not fit");
+    }
+
+    /** The record has the size of a long. */
+    @Test
+    void aGroupDoesNotPassARecordWhileTheRegistryIsDown() throws Exception {
+        node.write("small", "plain\n\0\0\0\0*abc\n");
+        int port;
+        try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = closed.getLocalPort();
+        }
+
+        var down = node.run("consume small --group readers --schema-registry http://127.0.0.1:" + port);
+        assertEquals(List.of(2, "plain\n"), List.of(down.code(), down.out()));
+        assertHas(down.err(), "offset 1 of small-0 is not decoded", "The group stops");
+        assertEquals(1, node.committed("readers", "small").offset());
     }
 
     @Test
