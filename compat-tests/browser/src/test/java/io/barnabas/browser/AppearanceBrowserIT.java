@@ -1,0 +1,182 @@
+package io.barnabas.browser;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.harness.TestProcesses;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+import static java.time.Duration.ofMinutes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Checks each view with the longest names: wide and narrow, light and dark, and against the rules of axe-core. */
+class AppearanceBrowserIT {
+    private static final Path NODE = Path.of("src/test/node");
+    private static final String TOPIC = "t".repeat(249);
+    private static final String GROUP = "g".repeat(249);
+    private static final String USER = "u".repeat(249);
+
+    private static final String VIOLATIONS = """
+            const {violations} = await axe.run({resultTypes: ['violations'], preload: false});
+            return violations.filter(one => ['serious', 'critical'].includes(one.impact))
+              .map(one => `${one.id} at ${one.nodes[0].target}: ${one.nodes[0].failureSummary}`);
+            """;
+    private static final String TOO_WIDE = """
+            return [...document.querySelectorAll(arguments[0])].filter(one => one.scrollWidth > one.clientWidth)
+              .map(one => `${one.querySelector('table')?.ariaLabel} in ${one.tagName} is ${one.scrollWidth} px wide`);
+            """;
+
+    @TempDir
+    Path home;
+
+    private final List<String> faults = new ArrayList<>();
+    private String axe;
+
+    @Test
+    @SuppressWarnings("try") // An interrupt while the cluster stops may end the test.
+    void eachViewFitsAndIsAccessible() throws Exception {
+        axe = readAxe();
+        try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure");
+                var browser = Browser.start()) {
+            cluster.restartWith("admin.page.actions=local");
+            addLongNames(cluster);
+            var page = cluster.page(1);
+            browser.open(page);
+            browser.awaitText("Log in as a Kafka user.");
+            inspect(browser, "login");
+            browser.logIn(page, "admin", cluster.adminPassword());
+
+            topics(browser, page);
+            groups(browser, page);
+            show(browser, page + "#/brokers", "Log directories", "brokers");
+            show(browser, page + "#/brokers/1", "admin.page.actions", "broker");
+            access(browser, page);
+            browser.open(page + "#/");
+            awaitCharts(browser);
+            inspect(browser, "overview");
+
+            browser.click("Log out");
+            browser.awaitText("Log in as a Kafka user.");
+            browser.logIn(page, USER, Users.PASSWORD);
+            show(browser, page + "#/access", "You have no permission", "long-user");
+        }
+        assertEquals("", String.join("\n", faults));
+    }
+
+    private static String readAxe() throws Exception {
+        var script = NODE.resolve("node_modules/axe-core/axe.min.js");
+        if (!Files.exists(script)) {
+            TestProcesses.succeed(
+                    new ProcessBuilder("npm", "ci", "--silent", "--no-audit", "--no-fund", "--ignore-scripts")
+                            .directory(NODE.toFile()));
+        }
+        return Files.readString(script);
+    }
+
+    private static void addLongNames(Cluster cluster) throws Exception {
+        var settings = cluster.adminSettings();
+        try (var admin = Admin.create(settings);
+                var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            Users.addDescriber(admin, USER, TOPIC);
+            var quota = new ClientQuotaAlteration(
+                    new ClientQuotaEntity(Map.of("user", USER)),
+                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)));
+            admin.alterClientQuotas(List.of(quota)).all().get();
+            producer.send(new ProducerRecord<>(TOPIC, "order-1", "{\"book\":\"Emma\"}"))
+                    .get();
+            settings.putAll(Map.of("group.id", GROUP, "group.protocol", "consumer", "auto.offset.reset", "earliest"));
+            try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                consumer.subscribe(List.of(TOPIC));
+                assertEquals(1, consumer.poll(ofMinutes(1)).count());
+                consumer.commitSync();
+            }
+            producer.send(new ProducerRecord<>(TOPIC, "order-2", "{\"book\":\"Ulysses\"}"))
+                    .get();
+        }
+    }
+
+    private void topics(Browser browser, String page) throws Exception {
+        show(browser, page + "#/topics", TOPIC, "topics");
+        var topic = page + "#/topics/" + TOPIC;
+        show(browser, topic + "?tab=partitions", "brokers 1", "partitions");
+        show(browser, topic + "?tab=groups", GROUP, "topic-groups");
+        browser.open(topic + "?tab=settings");
+        browser.click("Defaults too");
+        browser.awaitText("retention.ms");
+        inspect(browser, "settings");
+        browser.open(topic);
+        browser.clickFirst(".row button.value");
+        browser.awaitText("Download");
+        inspect(browser, "records");
+        browser.click("Write a record");
+        browser.awaitTextIn("dialog", "Headers");
+        inspect(browser, "write");
+        browser.click("Cancel");
+    }
+
+    private void groups(Browser browser, String page) throws Exception {
+        show(browser, page + "#/groups", GROUP, "groups");
+        show(browser, page + "#/groups/" + GROUP, "coordinated by", "group");
+        browser.click("Reset offsets");
+        browser.click("Preview");
+        browser.awaitText("Afterwards");
+        inspect(browser, "reset");
+        browser.click("Cancel");
+    }
+
+    private void access(Browser browser, String page) throws Exception {
+        browser.open(page + "#/access");
+        browser.awaitText("producer_byte_rate");
+        browser.type("[name=user]", USER);
+        browser.type("[name=operation]", "describe");
+        browser.type("[name=resource]", "topic:" + TOPIC, Keys.ENTER);
+        browser.awaitTexts(".question .badge", List.of("allowed"));
+        inspect(browser, "access");
+    }
+
+    private static void awaitCharts(Browser browser) {
+        browser.await(
+                "There must be three charts", () -> browser.all(".chart canvas").size() == 3);
+    }
+
+    private void show(Browser browser, String url, String text, String name) throws Exception {
+        browser.open(url);
+        browser.awaitText(text);
+        inspect(browser, name);
+    }
+
+    private void inspect(Browser browser, String name) throws Exception {
+        if (browser.run("return typeof axe").equals("undefined")) {
+            browser.run(axe);
+        }
+        browser.emulateScreen(360, 900);
+        browser.darken(true);
+        inspect(browser, name + "-narrow-dark", "html, dialog");
+        browser.emulateScreen(1_280, 900);
+        browser.darken(false);
+        inspect(browser, name + "-wide-light", "html, dialog, .scroll");
+    }
+
+    private void inspect(Browser browser, String name, String mustFit) throws Exception {
+        // Charts follow a new size in the next frame, and colors change gradually.
+        browser.run("await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));"
+                + " await Promise.allSettled(document.getAnimations().map(one => one.finished))");
+        for (var found : List.of(browser.run(TOO_WIDE, mustFit), browser.run(VIOLATIONS))) {
+            ((List<?>) found).forEach(fault -> faults.add(name + ": " + fault));
+        }
+        browser.screenshot("view-" + name);
+    }
+}
