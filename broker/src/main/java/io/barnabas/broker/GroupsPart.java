@@ -15,6 +15,7 @@ import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.telemetry.PoolGauges;
+import io.barnabas.broker.telemetry.TrafficHistory;
 import io.barnabas.broker.transactions.PartitionVerifier;
 
 /** The part of a broker that coordinates groups. */
@@ -42,6 +43,8 @@ final class GroupsPart {
         regexes = new RegexSubscriptions(coordinator, environment.patterns());
         coordinator.onEffect(RegexesWanted.class, regexes::resolve);
         shareGroups = new ShareGroupsPart(context, replicas, coordinator, shareStates);
+        // Not with the metrics, which are registered only when somebody asks for them.
+        context.telemetry().keepHistory().lagFrom(this::totalLag);
     }
 
     GroupCoordinator coordinator() {
@@ -58,19 +61,39 @@ final class GroupsPart {
     }
 
     void registerMetrics() {
-        var clock = context.environment().clock();
         context.telemetry().declareFixed(new GroupFamilies(coordinator));
         PoolGauges.register(context.telemetry(), coordinator.pools());
-        int maxLagSeries = context.config().intValue("group.lag.max.series");
-        var history = context.telemetry().keepHistory();
-        if (maxLagSeries > 0) {
-            var watermarks = new LeaderWatermarks(replicas.cluster(), context.peers());
-            var lags = new Lags(coordinator, replicas.partitions(), watermarks, maxLagSeries, clock::nowMs);
-            var shareLags = new ShareLags(
-                    coordinator, shareStates, replicas.cluster(), replicas.partitions(), watermarks, maxLagSeries);
-            context.telemetry().source(lags);
-            context.telemetry().source(shareLags);
-            history.lagFrom(() -> lags.total() + (long) shareLags.get().get(0).sum());
+        if (maxLagSeries() > 0) {
+            context.telemetry().source(lags());
+            context.telemetry().source(shareLags());
         }
+    }
+
+    private long totalLag() {
+        return maxLagSeries() == 0
+                ? TrafficHistory.UNKNOWN
+                : lags().total() + (long) shareLags().get().get(0).sum();
+    }
+
+    private int maxLagSeries() {
+        return context.config().intValue("group.lag.max.series");
+    }
+
+    private Lags lags() {
+        return new Lags(
+                coordinator,
+                replicas.partitions(),
+                watermarks(),
+                maxLagSeries(),
+                context.environment().clock()::nowMs);
+    }
+
+    private ShareLags shareLags() {
+        return new ShareLags(
+                coordinator, shareStates, replicas.cluster(), replicas.partitions(), watermarks(), maxLagSeries());
+    }
+
+    private LeaderWatermarks watermarks() {
+        return new LeaderWatermarks(replicas.cluster(), context.peers());
     }
 }

@@ -13,7 +13,7 @@ import io.barnabas.protocol.message.NodeReportResponse.TrafficSample;
 public final class TrafficHistory {
     public static final int INTERVAL_S = 15;
     private static final int KEPT = 15 * 60 / INTERVAL_S;
-    private static final long UNKNOWN = -1;
+    public static final long UNKNOWN = -1;
 
     private final Telemetry telemetry;
     /** The newest first. */

@@ -1,6 +1,5 @@
 package io.barnabas.broker.tier;
 
-import io.barnabas.broker.job.CompletableFutures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -10,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.StoreAgreement;
 import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.partition.WriteMode;
@@ -146,9 +146,10 @@ final class LogRestart {
     /** A download that fails begins again, so a long one would never end if each failed call counted. */
     private <T> CompletableFuture<T> patiently(Callable<T> read, int attempts) {
         return threads.call(read)
-                .exceptionallyCompose(failure -> attempts > 1 && CompletableFutures.unwrap(failure) instanceof IOException
-                        ? run(() -> {}).thenCompose(isStillWanted -> patiently(read, attempts - 1))
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> attempts > 1 && CompletableFutures.unwrap(failure) instanceof IOException
+                                ? run(() -> {}).thenCompose(isStillWanted -> patiently(read, attempts - 1))
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private void endDownload() throws IOException {

@@ -25,19 +25,19 @@ final class PageActions {
             List.of("group", "topic", "partition", "partitions", "replicas", "configs", "offsets");
 
     private static final Map<String, Action> ALL = Map.of(
-            "write-record", new Action(RecordWriting::write, false),
-            "create-topic", new Action(TopicActions::create, false),
-            "grow-topic", new Action(TopicActions::grow, true),
-            "configure-topic", new Action(TopicActions::configure, true),
-            "delete-topic", new Action(TopicActions::delete, true),
-            "reset-offsets", new Action(OffsetActions::reset, true),
-            "delete-offsets", new Action(OffsetActions::delete, true));
+            "write-record", new Action(RecordWriting::write, false, "WRITE on the topic"),
+            "create-topic", new Action(TopicActions::create, false, "CREATE on the topic or the cluster"),
+            "grow-topic", new Action(TopicActions::grow, true, "ALTER on the topic"),
+            "configure-topic", new Action(TopicActions::configure, true, "ALTER_CONFIGS on the topic"),
+            "delete-topic", new Action(TopicActions::delete, true, "DELETE on the topic"),
+            "reset-offsets", new Action(OffsetActions::reset, true, "READ on the group and the topic"),
+            "delete-offsets", new Action(OffsetActions::delete, true, "DELETE on the group, and READ on the topic"));
 
     /**
      * @param change returns a sentence about what it has done
      * @param isFinal whether it may not be undone, so that the form must repeat the topic's name as {@code confirm}
      */
-    private record Action(BiFunction<Parameters, Client, String> change, boolean isFinal) {}
+    private record Action(BiFunction<Parameters, Client, String> change, boolean isFinal, String permissions) {}
 
     private PageActions() {}
 
@@ -80,7 +80,11 @@ final class PageActions {
             return Answer.of("done", done);
         } catch (ApiException e) {
             outcome = "failed with " + e.error();
-            throw e;
+            boolean isUnexplained = e.error().name().endsWith("AUTHORIZATION_FAILED")
+                    && !e.getMessage().contains("you need");
+            throw isUnexplained
+                    ? new ApiException(e.error(), e.getMessage() + " This needs " + action.permissions + ".")
+                    : e;
         } finally {
             LOG.info(
                     "Action {} on the web UI by {} from {}: {}; {}",

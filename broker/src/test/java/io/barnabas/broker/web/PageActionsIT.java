@@ -39,6 +39,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,15 @@ class PageActionsIT {
     private static String get(int status, String user, String path) throws Exception {
         return expect(
                 status, HttpRequest.newBuilder(URI.create(url + "/api/" + path)).header("Authorization", basic(user)));
+    }
+
+    /** Nothing scrapes this broker, so its metrics are never registered. */
+    @Test
+    @Tag("slow")
+    void theHistoryOfAllTopicsIsKeptUnaskedAndNeedsTheRightOnTheCluster() throws Exception {
+        Wait.until("a sample", Duration.ofMinutes(2), () -> get(200, "admin", "history")
+                .contains("ageMs"));
+        assertEquals("{\"samples\":[]}", get(200, "bob", "history"));
     }
 
     private static void assertHas(String text, String part) {

@@ -67,6 +67,7 @@ class AppearanceBrowserIT {
             browser.open(page + "#/");
             awaitCharts(browser);
             inspect(browser, "overview");
+            chartsBeginBeforeTheVisit(browser, page);
 
             browser.click("Log out");
             browser.awaitText("Log in as a Kafka user.");
@@ -145,6 +146,20 @@ class AppearanceBrowserIT {
         browser.type("[name=resource]", "topic:" + TOPIC, Keys.ENTER);
         browser.awaitTexts(".question .badge", List.of("allowed"));
         inspect(browser, "access");
+    }
+
+    private static void chartsBeginBeforeTheVisit(Browser browser, String page) {
+        browser.await(
+                "The broker must have two samples",
+                () -> (Long) browser.run(
+                                "return (await (await import('/web/server.js')).ask('history')).samples.length")
+                        >= 2);
+        browser.open("about:blank");
+        browser.open(page);
+        awaitCharts(browser);
+        assertEquals(
+                true,
+                browser.run("return (await import('/web/traffic.js')).history[0].at * 1000 < performance.timeOrigin"));
     }
 
     private static void awaitCharts(Browser browser) {
