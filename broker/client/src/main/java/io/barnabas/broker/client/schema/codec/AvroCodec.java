@@ -2,7 +2,6 @@ package io.barnabas.broker.client.schema.codec;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Set;
 
 import io.barnabas.broker.client.schema.SchemaSource;
@@ -43,7 +42,9 @@ record AvroCodec(Schema schema) implements FormatCodec {
             return datum;
         }
         var content = DecoderFactory.get().binaryDecoder(datum, null).readBytes(null);
-        return Arrays.copyOf(content.array(), content.limit());
+        byte[] withoutLength = new byte[content.remaining()];
+        content.get(withoutLength);
+        return withoutLength;
     }
 
     /** Confluent's serializers write no length if the whole schema is "bytes". */
