@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.releases.Build;
 import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -143,9 +144,9 @@ class SchemaClientsIT {
         return new ObjectMapper().readTree(answer.body());
     }
 
-    private static ProcessBuilder command(String... words) {
+    private static ProcessBuilder command(String... words) throws IOException {
         var command = new ProcessBuilder(
-                Path.of(System.getProperty("barnabas.home"), "bin", "barnabas").toString());
+                Build.in(Build.SOURCES).distribution().resolve("bin/barnabas").toString());
         command.command().addAll(List.of(words));
         command.command().addAll(List.of("--bootstrap-server", broker.bootstrapServers(), "--schema-registry", url));
         return command;

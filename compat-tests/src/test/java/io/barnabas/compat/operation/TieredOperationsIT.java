@@ -15,6 +15,7 @@ import io.barnabas.compat.cluster.Extras;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.mirror.Side;
 import io.barnabas.compat.mirror.TwoClusters;
+import io.barnabas.compat.releases.Build;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -45,8 +46,8 @@ class TieredOperationsIT {
         settings = TieredTopics.brokerSettings(home.resolve("store"), "remote.delete.delay.ms", "86400000");
     }
 
-    private static ProcessBuilder command(String line, String servers) {
-        var program = Path.of(System.getProperty("barnabas.home"), "bin", "barnabas");
+    private static ProcessBuilder command(String line, String servers) throws IOException {
+        var program = Build.in(Build.SOURCES).distribution().resolve("bin/barnabas");
         var command = new ProcessBuilder(program.toString());
         command.command().addAll(List.of((line + " --bootstrap-server " + servers).split(" ")));
         return command;
