@@ -81,6 +81,8 @@ class LargeClusterIT {
         // URLs.
         questions.removeAll(needed);
         questions.removeAll(Set.of("traffic", "groups"));
+        // These are asked once for each visit.
+        questions.removeAll(Set.of("history", "features"));
         assertEquals(Set.of(), questions, view + " needs no request for each topic or group");
         assertTrue(fileBytes > 0 && fileBytes <= MAX_FILE_BYTES, "The files have " + fileBytes + " bytes");
         long rows = (Long) browser.run(
