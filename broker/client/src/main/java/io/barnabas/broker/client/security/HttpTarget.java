@@ -1,10 +1,15 @@
 package io.barnabas.broker.client.security;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -22,9 +27,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, int readTimeoutMs) {
     static final int MAX_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = 8 << 10;
 
     /** What a server has responded. */
     public record Response(int status, String body) {}
+
+    /** The server is there, but its response exceeds the limit. */
+    public static final class ResponseTooLargeException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        ResponseTooLargeException(HttpTarget target) {
+            super("The response of " + target + " has more than " + MAX_BYTES + " bytes.");
+        }
+    }
 
     /** Uses the keys {@code ssl.*}. */
     public static SSLSocketFactory tls(SecuritySettings settings) throws GeneralSecurityException {
@@ -33,36 +48,73 @@ public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, in
         return context.getSocketFactory();
     }
 
-    /** Sends a POST with a form, or a GET if that is null. */
+    /**
+     * Sends a POST with a form, or a GET if that is null. The read timeout begins anew with each byte, so the whole call
+     * has a deadline too: one timeout to connect, one for the head, and one for the body.
+     */
     public Response call(Map<String, String> headers, String form) throws IOException {
         var http = (HttpURLConnection) uri.toURL().openConnection();
+        long deadlineMs = connectTimeoutMs + 2L * readTimeoutMs;
+        var inTime = new CompletableFuture<Void>().orTimeout(deadlineMs, TimeUnit.MILLISECONDS);
+        var unused = inTime.exceptionallyAsync(late -> {
+            http.disconnect();
+            return null;
+        });
         try {
-            if (http instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(tls);
+            var response = exchange(http, headers, form, inTime);
+            // After the disconnection, the part that has arrived looks like a whole body.
+            if (inTime.complete(null)) {
+                return response;
             }
-            http.setInstanceFollowRedirects(false);
-            http.setUseCaches(false);
-            http.setConnectTimeout(connectTimeoutMs);
-            http.setReadTimeout(readTimeoutMs);
-            http.setRequestProperty("Accept", "application/json");
-            headers.forEach(http::setRequestProperty);
-            if (form != null) {
-                http.setDoOutput(true);
-                http.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
-                try (var out = http.getOutputStream()) {
-                    out.write(form.getBytes(UTF_8));
-                }
+        } catch (ResponseTooLargeException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            if (inTime.complete(null)) {
+                var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
+                throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
             }
-            int status = http.getResponseCode();
-            try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
-                return new Response(status, in == null ? "" : TextReader.read(in, MAX_BYTES, UTF_8));
-            }
-        } catch (IOException e) {
-            var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
-            throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
         } finally {
+            inTime.complete(null);
             http.disconnect();
         }
+        throw new IOException("The request to " + this + " has not ended in " + deadlineMs + " ms.");
+    }
+
+    private Response exchange(HttpURLConnection http, Map<String, String> headers, String form, Future<?> inTime)
+            throws IOException {
+        if (http instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(tls);
+        }
+        http.setInstanceFollowRedirects(false);
+        http.setUseCaches(false);
+        http.setConnectTimeout(connectTimeoutMs);
+        http.setReadTimeout(readTimeoutMs);
+        http.setRequestProperty("Accept", "application/json");
+        headers.forEach(http::setRequestProperty);
+        if (form != null) {
+            http.setDoOutput(true);
+            http.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+            try (var out = http.getOutputStream()) {
+                out.write(form.getBytes(UTF_8));
+            }
+        }
+        int status = http.getResponseCode();
+        try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
+            return new Response(status, in == null ? "" : body(in, inTime));
+        }
+    }
+
+    /** A disconnection waits for a lock that each read takes, and can starve. So the reader watches the deadline too. */
+    private String body(InputStream in, Future<?> inTime) throws IOException {
+        var body = new ByteArrayOutputStream();
+        byte[] piece = new byte[PIECE_BYTES];
+        for (int count = in.read(piece); count >= 0 && !inTime.isDone(); count = in.read(piece)) {
+            body.write(piece, 0, count);
+            if (body.size() > MAX_BYTES) {
+                throw new ResponseTooLargeException(this);
+            }
+        }
+        return TextReader.decode(body.toByteArray(), UTF_8);
     }
 
     /** Without the user and the query, which can hold secrets. */
