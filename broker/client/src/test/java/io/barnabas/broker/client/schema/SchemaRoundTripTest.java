@@ -73,6 +73,31 @@ class SchemaRoundTripTest {
     }
 
     @Test
+    void notANumberDoesNotPassForAString() {
+        var codec = avro("{'type':'array','items':['string','double']}");
+        roundTrip(codec, "['NaN',{'double':'NaN'},{'double':'-Infinity'},0.5]");
+        roundTrip(avro("['float','string']"), "{'float':'Infinity'}");
+        roundTrip(avro("['null','double']"), "'NaN'");
+    }
+
+    @Test
+    void theFieldsOfAOneofKeepTheirPlace() {
+        roundTrip(
+                proto("syntax='proto3'; message M { optional int32 a=3; oneof o { int32 b=2; }\nint32 c=1; }"),
+                "{'a':1,'b':2,'c':3}");
+    }
+
+    @Test
+    void confluentsDecimalHasTwoPaths() {
+        for (var folder : List.of("type", "types")) {
+            roundTrip(
+                    proto("syntax='proto3'; import 'confluent/" + folder + "/decimal.proto';"
+                            + " message M { confluent.type.Decimal d=1; }"),
+                    "{'d':1.50}");
+        }
+    }
+
+    @Test
     void zeroKeepsItsSign() {
         roundTrip(avro("{'type':'array','items':'double'}"), "[-0.0,0.0]");
         roundTrip(proto("syntax='proto3'; message M { float f=1; }"), "{'f':-0.0}");

@@ -96,7 +96,10 @@ final class AvroToJson {
 
     private void union(Schema schema) throws IOException {
         var branch = choose(schema.getTypes(), readInt());
-        if (branch.getType() == Schema.Type.NULL || !ambiguous.computeIfAbsent(schema, AvroCodec::isAmbiguous)) {
+        boolean isOnlyOptional = schema.getTypes().size() <= 2 && schema.isNullable();
+        if (isOnlyOptional
+                || branch.getType() == Schema.Type.NULL
+                || !(ambiguous.computeIfAbsent(schema, AvroCodec::isAmbiguous) || isNextNonFinite(branch))) {
             convert(branch);
             return;
         }
@@ -104,6 +107,19 @@ final class AvroToJson {
         out.writeFieldName(branch.getFullName());
         convert(branch);
         out.writeEndObject();
+    }
+
+    /** JSON has NaN and the infinities only as strings, which would pass for another branch. */
+    private boolean isNextNonFinite(Schema branch) throws IOException {
+        bytes.mark(Double.BYTES);
+        double next =
+                switch (branch.getType()) {
+                    case FLOAT -> in.readFloat();
+                    case DOUBLE -> in.readDouble();
+                    default -> 0;
+                };
+        bytes.reset();
+        return !Double.isFinite(next);
     }
 
     private void integer(Schema schema, long value) throws IOException {

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 import io.barnabas.broker.client.schema.SchemaType;
 
-/** The work of one language of schemas. {@link GuardedCodecs} explains its failures. */
+/** Decodes and encodes one format. {@link GuardedCodecs} turns its exceptions into sentences. */
 interface FormatCodec {
     SchemaType type();
 

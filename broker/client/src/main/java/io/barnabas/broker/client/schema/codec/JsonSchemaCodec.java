@@ -43,7 +43,7 @@ final class JsonSchemaCodec implements FormatCodec {
     /** The time to compile a literal grows with the square of its length. */
     private static final int MAX_PATTERN_CHARS = 20_000;
 
-    /** Only the first one is told. */
+    /** Only the first error is reported. */
     private static final int MAX_ERRORS = 100;
 
     /** Passes over quoted text, escapes, classes and "(?", and captures a bar or the end of a quantifier. */

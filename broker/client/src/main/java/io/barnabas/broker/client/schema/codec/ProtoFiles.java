@@ -1,7 +1,9 @@
 package io.barnabas.broker.client.schema.codec;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +42,7 @@ final class ProtoFiles {
     private static final Pattern MAP = Pattern.compile("map<\\s*(\\S+?)\\s*,\\s*(\\S+?)\\s*>");
     private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
 
+    private static final int NO_ONEOF = -1;
     private static final String DECIMAL = "Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }";
 
     /** A registry knows these files without a reference. Each has one message. */
@@ -147,20 +150,34 @@ final class ProtoFiles {
         addTypes(parsed.getNestedTypes(), isProto3, message::addNestedType, message::addEnumType);
         // The real oneofs must come before those that stand for optional fields.
         parsed.getOneOfs().forEach(oneOf -> message.addOneofDeclBuilder().setName(oneOf.getName()));
-        for (var field : parsed.getFields()) {
-            var added = addField(message, field);
-            if (isProto3 && field.getLabel() == Field.Label.OPTIONAL) {
+        for (var field : fieldsInOrder(parsed)) {
+            var added = addField(message, field.element);
+            if (field.oneOf != NO_ONEOF) {
+                added.setOneofIndex(field.oneOf);
+            } else if (isProto3 && field.element.getLabel() == Field.Label.OPTIONAL) {
                 // This is how a descriptor says that a field has presence.
                 added.setProto3Optional(true).setOneofIndex(message.getOneofDeclCount());
-                message.addOneofDeclBuilder().setName("optional_of_" + field.getName());
-            }
-        }
-        for (int i = 0; i < parsed.getOneOfs().size(); i++) {
-            for (var field : parsed.getOneOfs().get(i).getFields()) {
-                addField(message, field).setOneofIndex(i);
+                message.addOneofDeclBuilder().setName("optional_of_" + field.element.getName());
             }
         }
         return message.build();
+    }
+
+    private record DeclaredField(FieldElement element, int oneOf) {}
+
+    /** In the order of the text. Wire lists the fields of oneofs apart from the others. */
+    private static List<DeclaredField> fieldsInOrder(MessageElement message) {
+        var fields = new ArrayList<DeclaredField>();
+        message.getFields().forEach(field -> fields.add(new DeclaredField(field, NO_ONEOF)));
+        for (int i = 0; i < message.getOneOfs().size(); i++) {
+            for (var field : message.getOneOfs().get(i).getFields()) {
+                fields.add(new DeclaredField(field, i));
+            }
+        }
+        fields.sort(Comparator.comparing(
+                field -> field.element.getLocation(),
+                Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn)));
+        return fields;
     }
 
     private static FieldDescriptorProto.Builder addField(DescriptorProto.Builder message, FieldElement parsed) {
