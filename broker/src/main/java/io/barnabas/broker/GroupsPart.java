@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
+import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.groups.RegexSubscriptions;
 import io.barnabas.broker.groups.TransactionalCommits;
@@ -70,9 +71,14 @@ final class GroupsPart {
     }
 
     private long totalLag() {
-        return maxLagSeries() == 0
-                ? TrafficHistory.UNKNOWN
-                : lags().total() + (long) shareLags().get().get(0).sum();
+        if (maxLagSeries() == 0) {
+            return TrafficHistory.UNKNOWN;
+        }
+        // A broker without groups asks no shard, and loads no class for it.
+        var totals = coordinator.totals();
+        boolean hasShareGroups = totals.get(Count.SHARE_EMPTY) + totals.get(Count.SHARE_STABLE) > 0;
+        return (totals.get(Count.OFFSETS) > 0 ? lags().total() : 0)
+                + (hasShareGroups ? (long) shareLags().get().get(0).sum() : 0);
     }
 
     private int maxLagSeries() {

@@ -104,43 +104,20 @@ public final class Lags implements Supplier<List<Family>> {
                 "kafka_consumergroup_lag_seconds", "Age of the first record a group has not consumed", LABELS);
         var positions = new ArrayList<Position>();
         var sums = new GroupSums(maxSeries);
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
-        int read = 0;
-        int tooLong = 0;
-        boolean silent = false;
-        for (int partition : groups.partitions()) {
-            String after = null;
-            do {
-                var page = read < maxSeries ? page(partition, after, maxSeries - read, deadlineNanos) : null;
-                if (page == null) {
-                    silent |= read < maxSeries;
-                    break;
-                }
-                for (var position : page.positions()) {
-                    read++;
-                    if (position.groupId().length() > MAX_NAME_CHARS) {
-                        tooLong++;
-                    } else {
-                        positions.add(position);
-                    }
-                }
-                sums.expect(page, read >= maxSeries);
-                after = page.lastGroupId();
-            } while (after != null);
-        }
-        int found = positions.size();
+        boolean all = readPages((page, isLast) -> {
+            positions.addAll(page.positions());
+            sums.expect(page, isLast);
+        });
+        int read = positions.size();
+        positions.removeIf(position -> position.groupId().length() > MAX_NAME_CHARS);
         PageLimit.cut(positions, Lags::bytesOnPage, maxPageBytes);
-        tooLong += found - positions.size();
-        var elsewhere = watermarksElsewhere.apply(positions.stream()
-                .map(Position::partition)
-                .filter(partition -> !isLedHere(partitions.find(partition)))
-                .collect(Collectors.toSet()));
+        int tooLong = read - positions.size();
+        var elsewhere = watermarksElsewhere(positions);
         times.begin();
         positions.forEach(position -> add(position, elsewhere, committed, offsets, seconds, sums));
         times.end();
         // The total may include offsets that were committed after their page was read. So do not use it if all pages
         // were read.
-        boolean all = read < maxSeries && !silent;
         long omitted = tooLong + (all ? 0 : Math.max(0, groups.totals().get(Count.OFFSETS) - read));
         var families = new ArrayList<>(List.of(
                 committed,
@@ -158,21 +135,8 @@ public final class Lags implements Supplier<List<Family>> {
     /** The sum of the offset lags, within the same limits. It reads no log. */
     public long total() {
         var positions = new ArrayList<Position>();
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
-        for (int partition : groups.totals().get(Count.OFFSETS) == 0 ? List.<Integer>of() : groups.partitions()) {
-            String after = null;
-            do {
-                var page = positions.size() < maxSeries
-                        ? page(partition, after, maxSeries - positions.size(), deadlineNanos)
-                        : null;
-                after = page == null ? null : page.lastGroupId();
-                positions.addAll(page == null ? List.of() : page.positions());
-            } while (after != null);
-        }
-        var elsewhere = watermarksElsewhere.apply(positions.stream()
-                .map(Position::partition)
-                .filter(name -> !isLedHere(partitions.find(name)))
-                .collect(Collectors.toSet()));
+        readPages((page, isLast) -> positions.addAll(page.positions()));
+        var elsewhere = watermarksElsewhere(positions);
         long total = 0;
         for (var position : positions) {
             var replica = partitions.find(position.partition());
@@ -184,6 +148,39 @@ public final class Lags implements Supplier<List<Family>> {
             }
         }
         return total;
+    }
+
+    private interface PageConsumer {
+        /** @param isLast whether the page reaches the limit of series */
+        void accept(OffsetPage page, boolean isLast);
+    }
+
+    /** Returns false if the limit of series was reached, or a shard has not answered in time. */
+    private boolean readPages(PageConsumer consumer) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+        int read = 0;
+        boolean all = true;
+        for (int partition : groups.partitions()) {
+            String after = null;
+            do {
+                var page = read < maxSeries ? page(partition, after, maxSeries - read, deadlineNanos) : null;
+                if (page == null) {
+                    all = false;
+                    break;
+                }
+                read += page.positions().size();
+                consumer.accept(page, read >= maxSeries);
+                after = page.lastGroupId();
+            } while (after != null);
+        }
+        return all && read < maxSeries;
+    }
+
+    private Map<TopicPartition, Long> watermarksElsewhere(List<Position> positions) {
+        return watermarksElsewhere.apply(positions.stream()
+                .map(Position::partition)
+                .filter(partition -> !isLedHere(partitions.find(partition)))
+                .collect(Collectors.toSet()));
     }
 
     /**

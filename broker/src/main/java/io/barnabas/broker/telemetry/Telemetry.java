@@ -1,6 +1,7 @@
 package io.barnabas.broker.telemetry;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -134,10 +135,17 @@ public final class Telemetry {
                             .bytesIn(topic.value(TopicTelemetry.Count.BYTES_IN))
                             .bytesOut(topic.value(TopicTelemetry.Count.BYTES_OUT)));
         }
+        report.produceTimes().addAll(produceTimes());
+    }
+
+    /** The number of Produce requests in each bucket of a {@link TimeHistogram}. */
+    List<Long> produceTimes() {
         var times = request("Produce").total();
+        var counts = new ArrayList<Long>(TimeHistogram.BUCKETS);
         for (int bucket = 0; bucket < TimeHistogram.BUCKETS; bucket++) {
-            report.produceTimes().add(times.count(bucket));
+            counts.add(times.count(bucket));
         }
+        return counts;
     }
 
     /**

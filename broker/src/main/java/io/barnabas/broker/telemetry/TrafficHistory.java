@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.TrafficSample;
 
 /** The totals of a broker in the last quarter of an hour, so that charts do not begin empty. Thread-safe. */
@@ -34,17 +33,11 @@ public final class TrafficHistory {
 
     /** Call this once in each interval. */
     public void sample(long nowNanos) {
-        var report = new NodeReportResponse();
-        telemetry.report(report);
         var next = new Totals(
                 nowNanos,
-                report.topics().stream()
-                        .mapToLong(NodeReportResponse.TopicTraffic::bytesIn)
-                        .sum(),
-                report.topics().stream()
-                        .mapToLong(NodeReportResponse.TopicTraffic::bytesOut)
-                        .sum(),
-                report.produceTimes(),
+                telemetry.totalOfTopics(TopicTelemetry.Count.BYTES_IN),
+                telemetry.totalOfTopics(TopicTelemetry.Count.BYTES_OUT),
+                telemetry.produceTimes(),
                 measureLag());
         synchronized (this) {
             totals.addFirst(next);
@@ -73,13 +66,12 @@ public final class TrafficHistory {
                 .toList();
     }
 
-    /** A total falls when a topic is deleted. */
     private static TrafficSample between(Totals earlier, Totals later, long nowNanos) {
         double seconds = Math.max(1, later.atNanos - earlier.atNanos) / 1e9;
         return new TrafficSample()
                 .endMs((nowNanos - later.atNanos) / 1_000_000)
-                .bytesInPerSecond(Math.max(0, later.bytesIn - earlier.bytesIn) / seconds)
-                .bytesOutPerSecond(Math.max(0, later.bytesOut - earlier.bytesOut) / seconds)
+                .bytesInPerSecond((later.bytesIn - earlier.bytesIn) / seconds)
+                .bytesOutPerSecond((later.bytesOut - earlier.bytesOut) / seconds)
                 .requestTimes(IntStream.range(0, later.produceTimes.size())
                         .mapToObj(i -> later.produceTimes.get(i) - earlier.produceTimes.get(i))
                         .toList())

@@ -110,6 +110,19 @@ class LagsTest {
         assertEquals(15, omitted(page));
     }
 
+    @Test
+    void theTotalAddsTheLagsOfAllGroups() throws Exception {
+        var partition = world.topic(LogConfig.DEFAULTS);
+        for (int i = 0; i < 6; i++) {
+            world.append(partition, Batches.of("x"));
+        }
+        world.commit("slow", 1);
+        world.commit("quick", 4);
+        world.commit("ahead", 9);
+
+        assertEquals(5 + 2, new Lags(world.groups, world.partitions, partitions -> Map.of(), 1_000, () -> 0).total());
+    }
+
     private String scrape() throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + endpoint.port() + "/metrics"))
                 .build();

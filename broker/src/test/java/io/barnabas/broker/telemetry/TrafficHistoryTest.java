@@ -29,4 +29,34 @@ class TrafficHistoryTest {
                 List.of(885_000L, 41L),
                 List.of(samples.get(59).endMs(), samples.get(59).lag()));
     }
+
+    @Test
+    void aSampleHasTheRatesAndRequestTimesOfItsInterval() {
+        var telemetry = new Telemetry();
+        var history = telemetry.keepHistory();
+        telemetry.topic("a").appended(1, 1_000_000);
+        history.sample(0);
+        telemetry.topic("a").appended(1, 100);
+        telemetry.topic("b").appended(1, 50);
+        telemetry.topic("b").fetched(30);
+        telemetry.request("Produce").total().record(1);
+        history.sample(INTERVAL_NANOS);
+
+        var sample = history.report(INTERVAL_NANOS).get(0);
+        assertEquals(List.of(10.0, 2.0), List.of(sample.bytesInPerSecond(), sample.bytesOutPerSecond()));
+        assertEquals(1, sample.requestTimes().stream().mapToLong(count -> count).sum());
+    }
+
+    @Test
+    void aDeletedTopicHidesNoTraffic() {
+        var telemetry = new Telemetry();
+        var history = telemetry.keepHistory();
+        telemetry.topic("deleted").appended(1, 1_000_000);
+        history.sample(0);
+        telemetry.forgetTopic("deleted");
+        telemetry.topic("kept").appended(1, 150);
+        history.sample(INTERVAL_NANOS);
+
+        assertEquals(10.0, history.report(INTERVAL_NANOS).get(0).bytesInPerSecond());
+    }
 }
