@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonStreamContext;
 
-/** A field in JSON, such as customer.name. It stands for all values below it, and for each item of an array on the way. */
+/** A path such as customer.name. It selects all values below that field, and searches every item of an array. */
 record JsonField(String path) {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -46,7 +46,7 @@ record JsonField(String path) {
         }
     }
 
-    /** A name may have dots itself, like that of a branch of a union. */
+    /** Returns the matched length of the path after this field. A name may contain dots, as a union's branch does. */
     private int step(int matched, JsonStreamContext place) {
         if (matched < 0 || matched > path.length() || !place.inObject()) {
             return matched;

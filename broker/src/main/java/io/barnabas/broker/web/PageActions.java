@@ -4,13 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.pacing.LogRateLimit;
+import io.barnabas.protocol.pacing.LogRateLimit.Rate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,24 +29,49 @@ final class PageActions {
             List.of("group", "topic", "partition", "partitions", "replicas", "configs", "offsets");
 
     private static final Map<String, Action> ALL = Map.of(
-            "write-record", new Action(RecordWriting::write, false, "WRITE on the topic"),
-            "create-topic", new Action(TopicActions::create, false, "CREATE on the topic or the cluster"),
-            "grow-topic", new Action(TopicActions::grow, true, "ALTER on the topic"),
-            "configure-topic", new Action(TopicActions::configure, true, "ALTER_CONFIGS on the topic"),
-            "delete-topic", new Action(TopicActions::delete, true, "DELETE on the topic"),
-            "reset-offsets", new Action(OffsetActions::reset, true, "READ on the group and the topic"),
-            "delete-offsets", new Action(OffsetActions::delete, true, "DELETE on the group, and READ on the topic"));
+            "write-record", new Action(RecordWriting::write, RecordWriting::isTombstone, "WRITE on the topic"),
+            "create-topic", new Action(TopicActions::create, form -> false, "CREATE on the topic or the cluster"),
+            "grow-topic", new Action(TopicActions::grow, form -> true, "ALTER on the topic"),
+            "configure-topic", new Action(TopicActions::configure, form -> true, "ALTER_CONFIGS on the topic"),
+            "delete-topic", new Action(TopicActions::delete, form -> true, "DELETE on the topic"),
+            "reset-offsets", new Action(OffsetActions::reset, form -> true, "READ on the group and the topic"),
+            "delete-offsets",
+                    new Action(OffsetActions::delete, form -> true, "DELETE on the group, and READ on the topic"));
 
     /**
      * @param change returns a sentence about what it has done
-     * @param isFinal whether it may not be undone, so that the form must repeat the topic's name as {@code confirm}
+     * @param isFinal whether the change cannot be undone. The form must then repeat the topic's name as {@code confirm}
      */
-    private record Action(BiFunction<Parameters, Client, String> change, boolean isFinal, String permissions) {}
+    private record Action(
+            BiFunction<Parameters, Client, String> change, Predicate<Parameters> isFinal, String permissions) {}
 
-    private PageActions() {}
+    private final RecordReaders actors;
+    /** Anybody can cause these refusals, without authentication. */
+    private final LogRateLimit refusals =
+            new LogRateLimit(new Rate(10, 60_000), new Rate(100, 1_000), System::nanoTime);
 
-    /** Why a request may change nothing; empty if the brokers should decide. */
-    static Optional<String> refusal(HttpCall call, RecordReaders actors) {
+    PageActions(RecordReaders actors) {
+        this.actors = actors;
+    }
+
+    /** Why a request may change nothing, which is logged too; empty if the brokers should decide. */
+    Optional<String> refusal(HttpCall call) {
+        var refusal = findRefusal(call);
+        if (refusal.isPresent() && refusals.tryTake(AddressGroups.of(call.from().getAddress()))) {
+            LOG.info(
+                    "Action {} on the web UI from {}: refused. {}",
+                    shortened(nameOf(call)),
+                    call.from().getAddress().getHostAddress(),
+                    refusal.get());
+        }
+        return refusal;
+    }
+
+    private static String nameOf(HttpCall call) {
+        return call.uri().getPath().substring(PATH.length());
+    }
+
+    private Optional<String> findRefusal(HttpCall call) {
         if (!actors.include(call)) {
             return Optional.of((actors == RecordReaders.NONE
                             ? "Actions are off."
@@ -65,16 +94,19 @@ final class PageActions {
 
     /** @param visitor for the log */
     static Object run(HttpCall call, String visitor, Parameters form, Client client) {
-        var name = call.uri().getPath().substring(PATH.length());
+        var name = nameOf(call);
         var action = ALL.get(name);
         if (action == null) {
             throw new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "There is no such action.");
         }
-        if (action.isFinal && !form.text("topic").equals(form.values().get("confirm"))) {
-            throw new IllegalArgumentException("This cannot be undone, so confirm must have the name of the topic.");
-        }
         var outcome = "failed";
         try {
+            if (action.isFinal.test(form)
+                    && !form.text("topic").equals(form.values().get("confirm"))) {
+                outcome = "not confirmed";
+                throw new IllegalArgumentException(
+                        "This cannot be undone, so confirm must have the name of the topic.");
+            }
             var done = action.change.apply(form, client);
             outcome = "done";
             return Answer.of("done", done);

@@ -2,11 +2,13 @@ package io.barnabas.broker.web;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.schema.DecodedPart;
 import io.barnabas.broker.client.schema.RecordDecoder;
 import io.barnabas.broker.client.schema.RecordPart;
+import io.barnabas.broker.client.schema.RegisteredSchema;
 import io.barnabas.broker.client.schema.SchemaCodec;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaRegistry;
@@ -27,7 +29,7 @@ final class PageDecoder {
     private final Map<String, SchemaRegistry.Lookup> lookups = new HashMap<>();
     private final long beganNanos = System.nanoTime();
     private int newLookups;
-    private boolean hasWaited;
+    private long waitLeftMs = WAIT_MS;
     private boolean isPending;
     private long undecoded;
 
@@ -53,11 +55,25 @@ final class PageDecoder {
             }
             lookups.put(id, registry.byId(id));
         }
-        var schema = lookups.get(id).await(hasWaited ? 0 : WAIT_MS);
-        hasWaited |= System.nanoTime() - beganNanos > TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
+        var lookup = lookups.get(id);
+        var schema = lookup.await(0).or(() -> awaitBriefly(registry, lookup));
         isPending |= schema.isEmpty();
         return schema.orElseThrow(() -> new SchemaException("The registry has not answered yet."))
                 .codec();
+    }
+
+    private Optional<RegisteredSchema> awaitBriefly(SchemaRegistry registry, SchemaRegistry.Lookup lookup) {
+        // Otherwise each request would hold a turn for as long as the registry hangs.
+        if (waitLeftMs <= 0 || registry.isSlowerThan(WAIT_MS)) {
+            waitLeftMs = 0;
+            return Optional.empty();
+        }
+        long fromNanos = System.nanoTime();
+        try {
+            return lookup.await(waitLeftMs);
+        } finally {
+            waitLeftMs -= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fromNanos);
+        }
     }
 
     DecodedRecord decode(Record record) {

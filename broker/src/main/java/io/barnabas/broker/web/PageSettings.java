@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.client.schema.RegistryClient;
-import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ClientProperties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the page may do beside showing the cluster.
@@ -20,6 +21,7 @@ import io.barnabas.broker.config.ClientProperties;
  */
 public record PageSettings(RecordReaders actors, Optional<String> registryUrl, Optional<String> registryFile) {
     static final String ACTIONS = "admin.page.actions";
+    private static final Logger LOG = LoggerFactory.getLogger(PageSettings.class);
 
     static PageSettings of(BrokerConfig config) {
         return new PageSettings(
@@ -29,14 +31,21 @@ public record PageSettings(RecordReaders actors, Optional<String> registryUrl, O
     }
 
     Optional<SchemaRegistry> openRegistry() {
-        return registryUrl.map(url -> new SchemaRegistry(() -> new RegistryClient(url, clientKeys())));
+        return registryUrl.map(
+                url -> new SchemaRegistry(() -> new RegistryClient(url, clientKeys()), PageSettings::logOutage));
     }
 
-    private Map<String, String> clientKeys() {
+    /** A visitor may have no right to see the configs that the reason names. */
+    private static String logOutage(String reason) {
+        LOG.warn("The schema registry cannot be used. {}", reason);
+        return "The registry cannot be used now. The log of the node has the reason.";
+    }
+
+    private Map<String, String> clientKeys() throws IOException {
         try {
             return registryFile.isEmpty() ? Map.of() : ClientProperties.read(registryFile.get());
         } catch (IOException e) {
-            throw new SchemaException("schema.registry.config: " + e.getMessage());
+            throw new IOException("schema.registry.config: " + e.getMessage(), e);
         }
     }
 

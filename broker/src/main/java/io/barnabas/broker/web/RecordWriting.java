@@ -48,6 +48,15 @@ final class RecordWriting {
         return "Wrote offset " + result.baseOffset() + " of partition " + partition + ".";
     }
 
+    /** In a compacted topic, it deletes the records with its key. */
+    static boolean isTombstone(Parameters form) {
+        return isNull(form, RecordPart.VALUE);
+    }
+
+    private static boolean isNull(Parameters form, RecordPart part) {
+        return !form.has(part.word()) || encoding(form, part).equals("null");
+    }
+
     static boolean needsRegistry(Parameters form) {
         return Stream.of(RecordPart.values())
                 .anyMatch(part -> encoding(form, part).equals("schema"));
@@ -71,7 +80,7 @@ final class RecordWriting {
         if (!List.of("text", "schema", "null").contains(encoding)) {
             throw new IllegalArgumentException("The parameter " + part.word() + "As must be text, schema or null.");
         }
-        if (!form.has(part.word()) || encoding.equals("null")) {
+        if (isNull(form, part)) {
             return null;
         }
         var text = form.text(part.word());

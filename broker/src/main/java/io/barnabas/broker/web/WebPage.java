@@ -66,6 +66,7 @@ public final class WebPage {
     private final Site site;
     private final HostNames names;
     private final VisitorAuthenticator visitors;
+    private final PageActions actions;
     private final Optional<SchemaRegistry> schemas;
 
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
@@ -78,6 +79,7 @@ public final class WebPage {
         this.site = site;
         names = new HostNames(site.hostNames());
         visitors = new VisitorAuthenticator(site);
+        actions = new PageActions(site.settings().actors());
         schemas = site.settings().openRegistry();
     }
 
@@ -105,9 +107,7 @@ public final class WebPage {
         } else if (isAboutSession(call, path)) {
             return inTurn(call, () -> changeSession(call, path));
         } else if (call.method().equals("POST") && path.startsWith(PageActions.PATH)) {
-            return PageActions.refusal(call, site.settings().actors())
-                    .map(reason -> error(403, reason))
-                    .orElseGet(() -> act(call));
+            return actions.refusal(call).map(reason -> error(403, reason)).orElseGet(() -> act(call));
         } else if (!call.method().equals("GET") && !call.isHead()) {
             return error(405, "This path is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
         } else if (path.equals(API + "features")) {

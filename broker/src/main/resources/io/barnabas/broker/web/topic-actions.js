@@ -42,7 +42,7 @@ async function write(topic) {
     field('Partition', 'partition', {type: 'number', min: 0, placeholder: 'by the key'}),
   ], 'Write', async ({key, value, ...rest}) => {
     const run = () => act('write-record', {
-      topic, ...rest, ...key === '' || rest.keyAs === 'null' ? {} : {key}, ...rest.valueAs === 'null' ? {} : {value},
+      topic, ...rest, ...key === '' || rest.keyAs === 'null' ? {} : {key}, ...rest.valueAs === 'null' ? {confirm: topic} : {value},
     });
     return rest.valueAs === 'null'
       ? {question: [element('p', {}, 'In a compacted topic, a null value deletes the records with this key.')], label: 'Write null', run} : run();

@@ -74,6 +74,11 @@ class PageActionsIT {
                 HANGING.release();
                 END_OF_HANG.join();
             }
+            if (exchange.getRequestURI().getPath().contains("broken")) {
+                exchange.sendResponseHeaders(500, -1);
+                exchange.close();
+                return;
+            }
             byte[] body = "{\"id\":7,\"schema\":\"\\\"string\\\"\"}".getBytes(UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -183,6 +188,8 @@ class PageActionsIT {
                         (name, value) -> !name.equalsIgnoreCase(VisitorAuthenticator.SESSION)));
         get(404, "admin", "actions/create-topic?" + form);
         get(404, "admin", "topic?name=unwanted");
+        assertFalse(log.lines("Action create-topic on the web UI from 127.0.0.1: refused. Only this page")
+                .isEmpty());
     }
 
     @Test
@@ -307,6 +314,45 @@ class PageActionsIT {
         } finally {
             END_OF_HANG.complete(null);
         }
+    }
+
+    @Test
+    void aVisitorLearnsNeitherTheAddressNorTheFilesOfTheRegistry(@TempDir Path dir) throws Exception {
+        act(200, "create-topic", "topic=broken");
+        var form = "topic=broken&valueAs=schema&value=1";
+        assertEquals("{\"error\":\"The registry responds with the HTTP status 500.\"}", act(400, "write-record", form));
+
+        var file = dir.resolve("missing.properties").toString();
+        var settings = Map.of(
+                "admin.listeners",
+                AdminPages.ANY_PORT,
+                "admin.page.actions",
+                "local",
+                "schema.registry.url",
+                "http://127.0.0.1:" + registry.getAddress().getPort(),
+                "schema.registry.config",
+                file);
+        try (var pages = new AdminPages();
+                var other = TestBroker.start(dir, settings)) {
+            assertTrue(other.port() > 0);
+            var actions = pages.url() + PageActions.PATH;
+            expect(200, post("admin", "", "topic=broken").uri(URI.create(actions + "create-topic")));
+            var answer = expect(400, post("admin", "", form).uri(URI.create(actions + "write-record")));
+            assertHas(answer, "The log of the node has the reason.");
+            assertFalse(answer.contains(file), answer);
+            assertHas(String.join("", log.lines("The schema registry cannot be used")), file);
+        }
+    }
+
+    @Test
+    void aTombstoneIsWrittenOnlyWhenConfirmed() throws Exception {
+        act(200, "create-topic", "topic=table&partitions=1&configs=cleanup.policy%3Dcompact");
+        assertHas(act(400, "write-record", "topic=table&key=k"), "confirm");
+        assertHas(act(400, "write-record", "topic=table&key=k&value=v&valueAs=null"), "confirm");
+        assertHas(act(200, "write-record", "topic=table&key=k&confirm=table"), "Wrote offset 0");
+        assertEquals(
+                2,
+                log.lines("by admin from 127.0.0.1: not confirmed; topic=table").size());
     }
 
     @Test

@@ -245,6 +245,19 @@ class ActionsBrowserIT {
         awaitValue(false, () -> exists("orders"));
     }
 
+    @Test
+    void aTombstoneIsWrittenAfterAQuestion() throws Exception {
+        addTopicAndGroup("table");
+        logInAsAdmin();
+        begin("topics/table", "table", "Write a record");
+        enter("key", "k");
+        browser.choose("The value is", "null");
+        browser.click("Write");
+        browser.awaitText("a null value deletes the records with this key");
+        assertEquals(State.FIRST, State.of("table"));
+        succeed("Write null", "Wrote offset 3 of partition 0.");
+    }
+
     private static void assertWritten(TopicPartition partition, long offset) throws Exception {
         try (var consumer =
                 new KafkaConsumer<>(cluster.adminSettings(), new StringDeserializer(), new StringDeserializer())) {

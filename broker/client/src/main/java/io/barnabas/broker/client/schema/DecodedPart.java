@@ -1,7 +1,7 @@
 package io.barnabas.broker.client.schema;
 
 /**
- * What has become of a key or value that has a schema.
+ * The result of decoding a key or value that has a schema.
  *
  * @param schemaId null if the schema is from a file
  * @param type null unless the schema is known

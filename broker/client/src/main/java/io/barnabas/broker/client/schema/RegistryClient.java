@@ -4,17 +4,13 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,19 +23,15 @@ import io.barnabas.broker.client.security.SettingsException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Reads schemas from a registry with Confluent's API. Its methods block. For one thread. */
+/** Sends requests to a registry with Confluent's API, with its TLS settings and credentials. Thread-safe. */
 public final class RegistryClient {
     private static final String PREFIX = "schema.registry.";
     private static final int TIMEOUT_MS = 5_000;
 
     private static final Pattern AUTHORITY = Pattern.compile("([^@]*@)?([\\w.-]+|\\[[^@]+])(:\\d{1,5})?");
-    private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final List<URI> urls;
     private final SecuritySettings settings;
-
-    /** A schema with the id that the registry has told; 0 if it has told none. */
-    record Found(int id, SchemaSource source) {}
 
     /**
      * @param urls with commas between them
@@ -81,105 +73,38 @@ public final class RegistryClient {
         throw invalid;
     }
 
-    /** @throws IOException if no server of the registry answers */
-    Found byId(String id) throws IOException {
-        if (GUID.matcher(id).matches()) {
-            return found(get("/schemas/guids/" + id, "the schema " + id));
-        }
-        if (!id.matches("\\d{1,10}") || Long.parseLong(id) > Integer.MAX_VALUE) {
-            throw new SchemaException("\"" + id + "\" is no id of a schema.");
-        }
-        // The answer does not repeat the id.
-        return new Found(
-                Integer.parseInt(id),
-                found(get("/schemas/ids/" + id, "the schema " + id)).source());
-    }
-
-    Found latest(String subject) throws IOException {
-        var found = found(version(subject, "latest"));
-        if (found.id() <= 0) {
-            throw malformed();
-        }
-        return found;
-    }
-
-    private Map<?, ?> version(String subject, String version) throws IOException {
-        if (subject.matches("\\.{0,2}")) {
-            throw new SchemaException("\"" + subject + "\" is no name of a subject.");
-        }
-        var path = "/subjects/" + URLEncoder.encode(subject, UTF_8).replace("+", "%20") + "/versions/" + version;
-        // A version that is deleted softly can still be referred to.
-        return get(path + (version.equals("latest") ? "" : "?deleted=true"), "the subject " + subject);
-    }
-
-    private Found found(Map<?, ?> answer) throws IOException {
-        var typeName = Objects.toString(answer.get("schemaType"), SchemaType.AVRO.name());
-        var type = Stream.of(SchemaType.values())
-                .filter(known -> known.name().equals(typeName))
-                .findAny()
-                .orElseThrow(() -> new SchemaException("Schemas of the type " + typeName + " are not known here."));
-        var references = new LinkedHashMap<String, String>();
-        addReferences(answer, new HashSet<>(), references);
-        return new Found(
-                answer.get("id") instanceof Integer id ? id : 0, new SchemaSource(type, text(answer), references));
-    }
-
-    private void addReferences(Map<?, ?> answer, Set<String> seen, Map<String, String> texts) throws IOException {
-        for (var each : answer.get("references") instanceof List<?> list ? list : List.of()) {
-            if (!(each instanceof Map<?, ?> reference
-                    && reference.get("name") instanceof String name
-                    && reference.get("subject") instanceof String subject
-                    && reference.get("version") instanceof Integer version)) {
-                throw malformed();
-            }
-            if (seen.add(name)) {
-                if (seen.size() > SchemaSource.MAX_REFERENCES
-                        || texts.values().stream().mapToLong(String::length).sum() > SchemaSource.MAX_CHARS) {
-                    throw new SchemaException("The schema has too many references, or too large ones.");
-                }
-                var referred = version(subject, version.toString());
-                // It takes its place after its own references, but counts already.
-                texts.put(name, text(referred));
-                addReferences(
-                        Map.of("references", Objects.requireNonNullElse(referred.remove("references"), List.of())),
-                        seen,
-                        texts);
-                texts.put(name, texts.remove(name));
-            }
-        }
-    }
-
-    private static String text(Map<?, ?> answer) {
-        if (answer.get("schema") instanceof String text) {
-            return text;
-        }
-        throw malformed();
-    }
-
-    private static SchemaException malformed() {
+    static SchemaException malformed() {
         return new SchemaException("The answer is not that of a schema registry.");
     }
 
-    private Map<?, ?> get(String path, String what) throws IOException {
+    /**
+     * Tries the servers in turn, and returns the first answer.
+     *
+     * @param what names the thing in a message, such as "the schema 7"
+     * @throws SchemaException if the fault may concern only this thing. Any reader may see the message
+     * @throws IOException if the registry cannot be used at all. The message may name its address and our files
+     */
+    Map<?, ?> get(String path, String what) throws IOException {
         IOException failure = null;
-        String serverError = null;
+        HttpTarget.Response serverError = null;
         for (var url : urls) {
             try {
-                var endpoint = new HttpTarget(URI.create(url + path), tls(url), TIMEOUT_MS, TIMEOUT_MS);
-                var response = endpoint.call(authorization(url), null);
+                var response = new HttpTarget(URI.create(url + path), tls(url), TIMEOUT_MS, TIMEOUT_MS)
+                        .call(authorization(url), null);
                 if (response.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
                     return read(response, what);
                 }
-                serverError = endpoint + " responds with the HTTP status " + response.status() + ".";
+                serverError = response;
+            } catch (HttpTarget.ResponseTooLargeException e) {
+                throw new SchemaException("The registry's answer for " + what + " has more than 1 MiB.");
             } catch (IOException e) {
                 failure = e;
             }
         }
-        if (serverError != null) {
-            // It may concern only this schema, so it is no outage.
-            throw new SchemaException(serverError);
+        if (serverError == null) {
+            throw failure;
         }
-        throw failure;
+        return read(serverError, what);
     }
 
     private static Map<?, ?> read(HttpTarget.Response response, String what) {
@@ -201,16 +126,16 @@ public final class RegistryClient {
         }
     }
 
-    private SSLSocketFactory tls(URI url) {
+    private SSLSocketFactory tls(URI url) throws IOException {
         try {
             return url.getScheme().equalsIgnoreCase("https") ? HttpTarget.tls(settings) : null;
         } catch (GeneralSecurityException | SettingsException e) {
-            throw new SchemaException("The keys " + PREFIX + "ssl.* cannot be used: " + e.getMessage());
+            throw new IOException("The keys " + PREFIX + "ssl.* cannot be used: " + e.getMessage(), e);
         }
     }
 
     private Map<String, String> authorization(URI url) {
-        // URI tells no user if the host has an underscore, as the name of a container can.
+        // URI.getUserInfo is null if the host has an underscore, which a container's name can have.
         int at = url.getAuthority().lastIndexOf('@');
         var header = Optional.ofNullable(at < 0 ? null : url.getAuthority().substring(0, at))
                 .or(() -> settings.text("basic.auth.user.info"))

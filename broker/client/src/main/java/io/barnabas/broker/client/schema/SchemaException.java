@@ -1,6 +1,6 @@
 package io.barnabas.broker.client.schema;
 
-/** A schema cannot be had or used, or data does not fit it. The message is a sentence for the user. */
+/** A schema is unavailable or invalid, or data does not fit it. The message is a sentence for the user. */
 public final class SchemaException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
     /** Libraries quote whole schemas. */

@@ -11,7 +11,7 @@ public final class SchemaLibraries {
 
     private static SchemaParser parser;
 
-    /** The way into the package. */
+    /** Implemented in {@code codec}, which has its own class loader. */
     public interface SchemaParser {
         SchemaCodec parse(SchemaSource source);
     }

@@ -12,11 +12,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
- * Looks schemas up on threads of its own, and keeps them. So each caller decides how long it waits for a registry that
- * hangs. The futures fail with a {@link SchemaException}. Thread-safe.
+ * Looks schemas up on its own threads, and caches them. Each caller therefore decides how long it waits for a registry
+ * that hangs. Thread-safe.
  */
 public final class SchemaRegistry {
     private static final int THREADS = 4;
@@ -27,21 +27,27 @@ public final class SchemaRegistry {
 
     private static final long LOOKUP_S = 20;
     private static final long FAILURE_KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A registry that was set up anew gives its ids to other schemas. */
+    /** A registry that was reinstalled gives the same ids to other schemas. */
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private final Supplier<RegistryClient> clients;
+    private final ClientSource clients;
+    private final UnaryOperator<String> onOutage;
     private final ThreadPoolExecutor threads;
-    /** The one that was used longest ago comes first. */
+    /** The least recently used comes first. */
     private final Map<String, Lookup> lookups = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Null unless the last call has found no server. */
+    /** The last time that the registry could not be used at all; null if never. */
     private volatile Outage outage;
 
     private record Outage(String reason, long sinceNanos) {}
 
     private interface Question {
-        RegistryClient.Found ask(RegistryClient client) throws IOException;
+        SchemaDownload.Found ask(SchemaDownload download) throws IOException;
+    }
+
+    /** Called for each lookup, so that new credentials need no restart. */
+    public interface ClientSource {
+        RegistryClient get() throws IOException;
     }
 
     /** One attempt to get a schema. */
@@ -50,11 +56,10 @@ public final class SchemaRegistry {
         private final long beganNanos = System.nanoTime();
         private volatile long chars;
 
-        /** Empty if the lookup is still under way so long after its beginning. */
-        public Optional<RegisteredSchema> await(long ageMs) {
+        /** Empty if the lookup has not ended in this time. Throws {@link SchemaException} if it has failed. */
+        public Optional<RegisteredSchema> await(long timeoutMs) {
             try {
-                long leftNanos = TimeUnit.MILLISECONDS.toNanos(ageMs) - (System.nanoTime() - beganNanos);
-                return Optional.of(result.get(Math.max(0, leftNanos), TimeUnit.NANOSECONDS));
+                return Optional.of(result.get(timeoutMs, TimeUnit.MILLISECONDS));
             } catch (TimeoutException e) {
                 return Optional.empty();
             } catch (InterruptedException e) {
@@ -79,9 +84,13 @@ public final class SchemaRegistry {
         }
     }
 
-    /** Asks for a client at each lookup, so that new credentials need no restart. */
-    public SchemaRegistry(Supplier<RegistryClient> clients) {
+    /**
+     * @param onOutage gets the reason why the registry cannot be used at all, which may name its address and our files.
+     *     It returns what the callers are told
+     */
+    public SchemaRegistry(ClientSource clients, UnaryOperator<String> onOutage) {
         this.clients = clients;
+        this.onOutage = onOutage;
         threads = new ThreadPoolExecutor(
                 THREADS, THREADS, LOOKUP_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
                     var thread = new Thread(task, "schema-lookup");
@@ -96,9 +105,17 @@ public final class SchemaRegistry {
         return !lookups.containsKey(id) || lookups.get(id).isStale();
     }
 
+    /** Whether a lookup by id has been under way for longer than this. */
+    public synchronized boolean isSlowerThan(long ms) {
+        long nowNanos = System.nanoTime();
+        return lookups.values().stream()
+                .anyMatch(lookup ->
+                        !lookup.result.isDone() && nowNanos - lookup.beganNanos > TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+
     public synchronized Lookup byId(String id) {
         if (isNew(id)) {
-            lookups.put(id, begin(client -> client.byId(id)));
+            lookups.put(id, begin(download -> download.byId(id)));
             evict();
         }
         return lookups.get(id);
@@ -106,7 +123,7 @@ public final class SchemaRegistry {
 
     /** Always asks the registry. */
     public Lookup latest(String subject) {
-        return begin(client -> client.latest(subject));
+        return begin(download -> download.latest(subject));
     }
 
     private synchronized void evict() {
@@ -133,24 +150,21 @@ public final class SchemaRegistry {
     }
 
     private void run(Question question, Lookup lookup) {
-        if (lookup.result.isDone()) {
-            // Its time has run out in the queue.
-            return;
-        }
         try {
             var known = outage;
             // Otherwise each id would wait for its own timeout.
             if (known != null && System.nanoTime() - known.sinceNanos < FAILURE_KEPT_NANOS) {
                 throw new SchemaException(known.reason);
             }
-            var found = question.ask(clients.get());
+            var found = question.ask(new SchemaDownload(clients.get(), lookup.result::isDone));
             var schema = new RegisteredSchema(found.id(), SchemaLibraries.parse(found.source()));
             lookup.chars = found.source().chars();
             lookup.result.complete(schema);
             evict();
         } catch (IOException e) {
-            outage = new Outage(e.getMessage(), System.nanoTime());
-            lookup.result.completeExceptionally(new SchemaException(e.getMessage()));
+            var reason = onOutage.apply(e.getMessage());
+            outage = new Outage(reason, System.nanoTime());
+            lookup.result.completeExceptionally(new SchemaException(reason));
         } catch (RuntimeException e) {
             lookup.result.completeExceptionally(new SchemaException(Objects.toString(e.getMessage(), e.toString())));
         }

@@ -26,6 +26,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SchemaRegistryTest {
     private static final String INT = "{'schema':'\\'int\\''}";
@@ -64,7 +65,7 @@ class SchemaRegistryTest {
     }
 
     private static SchemaRegistry registry(String urls, Map<String, String> keys) {
-        return new SchemaRegistry(() -> new RegistryClient(urls, keys));
+        return new SchemaRegistry(() -> new RegistryClient(urls, keys), reason -> reason);
     }
 
     private HttpHandler protobuf(String text, String subject) {
@@ -97,6 +98,14 @@ class SchemaRegistryTest {
         assertEquals(9, schema.id());
         roundTrip(schema.codec(), "{'a':{'b':{'n':1}}}");
         assertEquals(3, asked.size());
+    }
+
+    @Test
+    void anAbandonedLookupFollowsNoMoreReferences() {
+        paths.put("/subjects/t-value/versions/latest", protobuf("message M { optional A a=1; }", "a"));
+        var download = new SchemaDownload(new RegistryClient(url, Map.of()), () -> !asked.isEmpty());
+        refused("Nobody waits", () -> download.latest("t-value"));
+        assertEquals(List.of("/subjects/t-value/versions/latest"), asked);
     }
 
     @Test
@@ -142,9 +151,11 @@ class SchemaRegistryTest {
 
     @Test
     void anErrorForOneIdIsNoOutage() {
+        paths.put("/schemas/ids/3", answer(200, " ".repeat(SchemaSource.MAX_CHARS) + INT));
         paths.put("/schemas/ids/2", answer(500, "{}"));
         var registry = registry(url, Map.of());
         refused("500", () -> registry.byId("2").await());
+        refused("more than", () -> registry.byId("3").await());
         assertEquals(AVRO, registry.byId("1").await().codec().type());
     }
 
@@ -166,12 +177,15 @@ class SchemaRegistryTest {
             released.acquireUninterruptibly();
             answer(200, INT).handle(exchange);
         });
-        var lookup = registry(url, Map.of()).byId("2");
+        var registry = registry(url, Map.of());
+        var lookup = registry.byId("2");
         try {
             assertEquals(Optional.empty(), lookup.await(50));
+            assertTrue(registry.isSlowerThan(10));
         } finally {
             released.release();
         }
         assertEquals(AVRO, lookup.await().codec().type());
+        assertFalse(registry.isSlowerThan(10));
     }
 }

@@ -52,7 +52,7 @@ final class SchemaOptions {
         }
         registry = call.value(REGISTRY)
                 .map(urls -> new RegistryClient(urls, call.clientFile().values()))
-                .map(client -> new SchemaRegistry(() -> client));
+                .map(client -> new SchemaRegistry(() -> client, reason -> reason));
     }
 
     static void ofConsume(OptionParser parser) {
