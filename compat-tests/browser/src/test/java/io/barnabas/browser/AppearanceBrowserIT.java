@@ -181,6 +181,7 @@ class AppearanceBrowserIT {
         browser.darken(true);
         inspect(browser, name + "-narrow-dark", "html, dialog");
         browser.emulateScreen(1_280, 900);
+        inspect(browser, name + "-wide-dark", "html, dialog, .scroll");
         browser.darken(false);
         inspect(browser, name + "-wide-light", "html, dialog, .scroll");
     }
