@@ -4,11 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.HttpsURLConnection;
@@ -55,33 +55,49 @@ public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, in
     public Response call(Map<String, String> headers, String form) throws IOException {
         var http = (HttpURLConnection) uri.toURL().openConnection();
         long deadlineMs = connectTimeoutMs + 2L * readTimeoutMs;
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMs);
+        try {
+            int status = statusWithin(deadlineMs, http, headers, form);
+            try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
+                return new Response(status, in == null ? "" : body(in, deadlineNanos));
+            }
+        } catch (ResponseTooLargeException e) {
+            throw e;
+        } catch (IOException e) {
+            var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
+            throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    /** The JDK reads the head in one call, which only a disconnection from another thread can end. */
+    private int statusWithin(long deadlineMs, HttpURLConnection http, Map<String, String> headers, String form)
+            throws IOException {
         var inTime = new CompletableFuture<Void>().orTimeout(deadlineMs, TimeUnit.MILLISECONDS);
-        var unused = inTime.exceptionallyAsync(late -> {
+        var watchdog = inTime.exceptionallyAsync(late -> {
             http.disconnect();
             return null;
         });
         try {
-            var response = exchange(http, headers, form, inTime);
-            // After the disconnection, the part that has arrived looks like a whole body.
+            int status = send(http, headers, form);
             if (inTime.complete(null)) {
-                return response;
+                return status;
             }
-        } catch (ResponseTooLargeException e) {
-            throw e;
         } catch (IOException | RuntimeException e) {
             if (inTime.complete(null)) {
-                var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
-                throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
+                throw e;
             }
-        } finally {
-            inTime.complete(null);
-            http.disconnect();
         }
-        throw new IOException("The request to " + this + " has not ended in " + deadlineMs + " ms.");
+        watchdog.join();
+        throw tooSlow();
     }
 
-    private Response exchange(HttpURLConnection http, Map<String, String> headers, String form, Future<?> inTime)
-            throws IOException {
+    private static IOException tooSlow() {
+        return new SocketTimeoutException("The response takes too long");
+    }
+
+    private int send(HttpURLConnection http, Map<String, String> headers, String form) throws IOException {
         if (http instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(tls);
         }
@@ -98,20 +114,20 @@ public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, in
                 out.write(form.getBytes(UTF_8));
             }
         }
-        int status = http.getResponseCode();
-        try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
-            return new Response(status, in == null ? "" : body(in, inTime));
-        }
+        return http.getResponseCode();
     }
 
-    /** A disconnection waits for a lock that each read takes, and can starve. So the reader watches the deadline too. */
-    private String body(InputStream in, Future<?> inTime) throws IOException {
+    /** Checks the deadline itself. After a disconnection, the JDK drains the body and holds the stream's lock. */
+    private String body(InputStream in, long deadlineNanos) throws IOException {
         var body = new ByteArrayOutputStream();
         byte[] piece = new byte[PIECE_BYTES];
-        for (int count = in.read(piece); count >= 0 && !inTime.isDone(); count = in.read(piece)) {
+        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
             body.write(piece, 0, count);
             if (body.size() > MAX_BYTES) {
                 throw new ResponseTooLargeException(this);
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw tooSlow();
             }
         }
         return TextReader.decode(body.toByteArray(), UTF_8);
