@@ -54,7 +54,7 @@ final class PageActions {
         this.actors = actors;
     }
 
-    /** Why a request may change nothing, which is logged too; empty if the brokers should decide. */
+    /** Logs and returns the reason if the request is refused here. If it is empty, the visitor's ACLs decide. */
     Optional<String> refusal(HttpCall call) {
         var refusal = findRefusal(call);
         if (refusal.isPresent() && refusals.tryTake(AddressGroups.of(call.from().getAddress()))) {

@@ -35,7 +35,7 @@ public record PageSettings(RecordReaders actors, Optional<String> registryUrl, O
                 url -> new SchemaRegistry(() -> new RegistryClient(url, clientKeys()), PageSettings::logOutage));
     }
 
-    /** A visitor may have no right to see the configs that the reason names. */
+    /** The reason can contain the registry's URL or a file path, so visitors get only a general sentence. */
     private static String logOutage(String reason) {
         LOG.warn("The schema registry cannot be used. {}", reason);
         return "The registry cannot be used now. The log of the node has the reason.";

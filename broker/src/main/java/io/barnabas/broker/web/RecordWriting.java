@@ -48,7 +48,7 @@ final class RecordWriting {
         return "Wrote offset " + result.baseOffset() + " of partition " + partition + ".";
     }
 
-    /** In a compacted topic, it deletes the records with its key. */
+    /** A null value deletes the earlier records with the same key from a compacted topic. */
     static boolean isTombstone(Parameters form) {
         return isNull(form, RecordPart.VALUE);
     }

@@ -81,7 +81,7 @@ class LargeClusterIT {
         // URLs.
         questions.removeAll(needed);
         questions.removeAll(Set.of("traffic", "groups"));
-        // These are asked once for each visit.
+        // The page requests these once when it loads, whatever the size of the cluster.
         questions.removeAll(Set.of("history", "features"));
         assertEquals(Set.of(), questions, view + " needs no request for each topic or group");
         assertTrue(fileBytes > 0 && fileBytes <= MAX_FILE_BYTES, "The files have " + fileBytes + " bytes");

@@ -117,7 +117,7 @@ public record HttpTarget(URI uri, SSLSocketFactory tls, int connectTimeoutMs, in
         return http.getResponseCode();
     }
 
-    /** Checks the deadline itself. After a disconnection, the JDK drains the body and holds the stream's lock. */
+    /** Checks the deadline between reads. A disconnect() from another thread can leave this thread blocked. */
     private String body(InputStream in, long deadlineNanos) throws IOException {
         var body = new ByteArrayOutputStream();
         byte[] piece = new byte[PIECE_BYTES];

@@ -49,7 +49,7 @@ class HttpTargetTest {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS / 10));
             }
         } catch (IOException closedByTheClient) {
-            // The test checks the client.
+            // Expected: the client closes the connection at its deadline.
         }
     }
 }
