@@ -76,7 +76,8 @@ export function openDialog(title, fields, label, step) {
   const dialog = /** @type {HTMLDialogElement} */ (element('dialog.card', {
     'aria-labelledby': 'dialog-title',
     cancel: (/** @type {Event} */ event) => isBusy() && event.preventDefault(),
-    close: () => dialog.remove(),
+    // Browsers do not let a page refuse a second Escape.
+    close: () => isBusy() ? dialog.showModal() : dialog.remove(),
   }));
   const closer = (/** @type {string} */ text) => element('button.button', {type: 'button', click: () => isBusy() || dialog.close()}, text);
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -318,6 +320,44 @@ class ActionsBrowserIT {
 
         assertFalse(exists("cancelled"));
         assertEquals(State.FIRST, State.of("kept"));
+    }
+
+    /** A click that was aimed at a button must not land on what takes its place. */
+    @ParameterizedTest
+    @ValueSource(strings = {"topics", "groups"})
+    void theButtonsStayInPlaceWhenTheFirstAnswerArrives(String view) throws Exception {
+        var name = "steady-" + view;
+        addTopicAndGroup(name);
+        logInAsAdmin();
+        browser.awaitText("Create a topic");
+        var position = "return document.querySelector('main .action-bar').offsetTop";
+
+        browser.holdRequests();
+        browser.open(cluster.page(1) + "#/" + view + "/" + name);
+        browser.awaitTexts(".facts", List.of(""));
+        var before = browser.run(position);
+        browser.releaseRequests();
+        browser.awaitTextIn(".facts", "record");
+
+        assertEquals(before, browser.run(position));
+    }
+
+    @Test
+    void aDialogStaysUntilItsRequestIsAnswered() throws Exception {
+        addTopicAndGroup("awaited");
+        logInAsAdmin();
+        var button = write("awaited");
+
+        browser.holdRequests();
+        browser.click(button);
+        browser.click(button);
+        browser.click("Cancel");
+        browser.press(Keys.ESCAPE, Keys.ESCAPE);
+        browser.releaseRequests();
+
+        browser.awaitTexts("dialog [role=status]", List.of("Wrote offset 3 of partition 0."));
+        close("Close");
+        assertEquals(4, State.of("awaited").end());
     }
 
     @Test

@@ -129,23 +129,38 @@ final class Browser implements AutoCloseable {
     /** Clicks a link, button or label by its text. */
     void click(String text) {
         var path = By.xpath("//*[self::a or self::button or self::label][normalize-space(.)=\"" + text + "\"]");
-        await("\"" + text + "\" must be there to click", () -> {
-            var found = driver.findElements(path);
-            if (found.isEmpty()) {
-                return false;
-            }
-            found.get(0).click();
-            return true;
-        });
+        await("\"" + text + "\" must be there to click", () -> hitsFirst(driver.findElements(path)));
     }
 
     /** Clicks the first element that matches. */
     void clickFirst(String css) {
-        await(css + " must be there to click", () -> {
-            var found = all(css);
-            found.stream().findFirst().ifPresent(WebElement::click);
-            return !found.isEmpty();
-        });
+        await(css + " must be there to click", () -> hitsFirst(all(css)));
+    }
+
+    /**
+     * The driver clicks where the element was a moment ago, and reports success even if an answer has moved or replaced
+     * it since. Such a click is swallowed here, so that it can be repeated.
+     */
+    private boolean hitsFirst(List<WebElement> found) {
+        if (found.isEmpty()) {
+            return false;
+        }
+        run("""
+                const [aim] = arguments;
+                window.pendingClick?.abort();
+                window.pendingClick = new AbortController();
+                addEventListener('click', event => {
+                  if (aim.contains(event.target)) {
+                    window.pendingClick.abort();
+                  } else {
+                    event.preventDefault();
+                    event.stopPropagation();
+                  }
+                }, {capture: true, signal: window.pendingClick.signal});
+                """, found.get(0));
+        found.get(0).click();
+        // A click that has loaded another document leaves nothing behind.
+        return (Boolean) run("return window.pendingClick?.signal.aborted ?? true");
     }
 
     /** Chooses a value in the list with this label. */
@@ -191,6 +206,19 @@ final class Browser implements AutoCloseable {
 
     Object run(String script, Object... arguments) {
         return driver.executeScript(script, arguments);
+    }
+
+    /** The page's requests wait from now on, as if the broker were slow. */
+    void holdRequests() {
+        run("""
+                const {fetch} = window;
+                const released = new Promise(release => window.releaseRequests = release);
+                window.fetch = (...request) => released.then(() => fetch(...request));
+                """);
+    }
+
+    void releaseRequests() {
+        run("window.releaseRequests()");
     }
 
     String address() {
