@@ -11,6 +11,3 @@ scrape_configs:
     static_configs:
       # The addresses in admin.listeners of all nodes, also of controllers.
       - targets: ["localhost:9644"]
-
-    # For dashboards that need other names, add the rules in docs/reference/metrics.md here.
-    # metric_relabel_configs:
