@@ -1,10 +1,13 @@
 package io.barnabas.broker.clientmetrics;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.net.ssl.SSLException;
 
@@ -19,7 +22,10 @@ public final class HttpEndpoint implements OtlpEndpoint {
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
 
     private final OtlpUrl url;
-    private volatile HttpURLConnection underWay;
+    /** Null while the body is read, because a disconnect() from another thread can then leave the reader blocked. */
+    private final AtomicReference<HttpURLConnection> beforeBody = new AtomicReference<>();
+
+    private volatile boolean isAborted;
 
     public HttpEndpoint(OtlpUrl url) {
         this.url = url;
@@ -29,42 +35,69 @@ public final class HttpEndpoint implements OtlpEndpoint {
     public OtlpResponse post(byte[] body) throws IOException {
         try {
             var http = (HttpURLConnection) url.target().toURL().openConnection();
-            underWay = http;
-            // A redirect would take the password to another host.
-            http.setInstanceFollowRedirects(false);
-            http.setConnectTimeout(OtlpExporter.TIMEOUT_MS);
-            http.setReadTimeout(OtlpExporter.TIMEOUT_MS);
-            http.setDoOutput(true);
-            http.setRequestProperty("Content-Type", "application/x-protobuf");
-            http.setRequestProperty("Accept", "application/x-protobuf");
-            url.authorization().ifPresent(login -> http.setRequestProperty("Authorization", login));
-            try (var out = http.getOutputStream()) {
-                out.write(body);
-            }
-            int status = http.getResponseCode();
-            try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
-                var content = in == null ? new byte[0] : in.readNBytes(MAX_RESPONSE_BYTES);
-                var response = OtlpResponse.of(status, http.getHeaderField("Retry-After"), content);
-                if (content.length == MAX_RESPONSE_BYTES) {
-                    http.disconnect();
-                }
-                return response;
+            isAborted = false;
+            beforeBody.set(http);
+            try {
+                return exchange(http, body);
+            } catch (IOException | RuntimeException e) {
+                beforeBody.set(null);
+                http.disconnect();
+                throw e;
             }
         } catch (SocketException | InterruptedIOException | UnknownHostException | SSLException e) {
-            abort();
             throw new IOException(e.getClass().getSimpleName() + ": " + e.getMessage(), e);
         } catch (IOException | RuntimeException e) {
             // Other messages may quote the URL. An aborted request can end with an unchecked exception.
-            abort();
             throw new IOException(e.getClass().getSimpleName(), e);
-        } finally {
-            underWay = null;
+        }
+    }
+
+    private OtlpResponse exchange(HttpURLConnection http, byte[] body) throws IOException {
+        // A redirect would take the password to another host.
+        http.setInstanceFollowRedirects(false);
+        http.setConnectTimeout(OtlpExporter.TIMEOUT_MS);
+        http.setReadTimeout(OtlpExporter.TIMEOUT_MS);
+        http.setDoOutput(true);
+        http.setRequestProperty("Content-Type", "application/x-protobuf");
+        http.setRequestProperty("Accept", "application/x-protobuf");
+        url.authorization().ifPresent(login -> http.setRequestProperty("Authorization", login));
+        try (var out = http.getOutputStream()) {
+            out.write(body);
+        }
+        int status = http.getResponseCode();
+        beforeBody.set(null);
+        failIfAborted();
+        try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
+            var content = in == null ? new byte[0] : read(in);
+            var response = OtlpResponse.of(status, http.getHeaderField("Retry-After"), content);
+            if (content.length == MAX_RESPONSE_BYTES) {
+                http.disconnect();
+            }
+            return response;
+        }
+    }
+
+    private byte[] read(InputStream in) throws IOException {
+        byte[] content = new byte[MAX_RESPONSE_BYTES];
+        int length = 0;
+        for (int count = 0; count >= 0 && length < content.length; ) {
+            failIfAborted();
+            count = in.read(content, length, content.length - length);
+            length += Math.max(count, 0);
+        }
+        return Arrays.copyOf(content, length);
+    }
+
+    private void failIfAborted() throws InterruptedIOException {
+        if (isAborted) {
+            throw new InterruptedIOException("The request was aborted");
         }
     }
 
     @Override
     public void abort() {
-        var http = underWay;
+        isAborted = true;
+        var http = beforeBody.getAndSet(null);
         if (http != null) {
             http.disconnect();
         }

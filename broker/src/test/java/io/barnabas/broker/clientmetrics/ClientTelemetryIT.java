@@ -18,6 +18,7 @@ import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.MockCollector;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.TricklingServer;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -39,6 +40,7 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -46,6 +48,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The way of metrics from a client through a broker to an HTTP endpoint. */
@@ -155,6 +158,23 @@ class ClientTelemetryIT {
             collector.next();
             endpoint.abort();
             assertFalse(failure.get().getMessage().contains("Timeout"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.barnabas.harness.TricklingServer#beginnings")
+    void abortingEndsAResponseThatTrickles(String beginning) throws Exception {
+        try (var server = new TricklingServer(beginning)) {
+            var endpoint = new HttpEndpoint(
+                    OtlpUrl.of(TestBroker.config(Map.of(KEY, server.url()))).orElseThrow());
+            var failure = CompletableFuture.supplyAsync(
+                    () -> assertThrows(IOException.class, () -> endpoint.post(new byte[0])),
+                    task -> new Thread(task).start());
+            server.awaitTrickle();
+            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+                endpoint.abort();
+                failure.get();
+            });
         }
     }
 
