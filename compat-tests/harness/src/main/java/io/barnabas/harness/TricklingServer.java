@@ -2,6 +2,7 @@ package io.barnabas.harness;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
@@ -21,7 +22,8 @@ public final class TricklingServer implements Closeable {
     /** @param beginning is sent at once */
     public TricklingServer(String beginning) throws IOException {
         loop = new AcceptLoop(
-                new InetSocketAddress("127.0.0.1", 0), socket -> new Thread(() -> trickle(socket, beginning)).start());
+                new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0),
+                socket -> new Thread(() -> trickle(socket, beginning)).start());
     }
 
     /** The JDK reads each of these with another stream. */
