@@ -30,19 +30,39 @@ public interface RecordDecoder {
         });
     }
 
-    /** Decodes all values with one schema, whether they have a frame or not, and leaves the keys to this decoder. */
-    default RecordDecoder withValuesOf(SchemaCodec codec) {
-        return (record, part) -> {
-            if (part == RecordPart.KEY || record.value() == null) {
-                return decode(record, part);
+    /** Decodes data with one schema, whether they have a frame or not. */
+    static RecordDecoder framedOrNot(SchemaCodec codec) {
+        return (record, part) -> unframed(codec).decode(record, part).map(whole -> {
+            var frame = SchemaFrame.of(record, part).orElse(null);
+            if (frame == null) {
+                return whole;
             }
-            byte[] bytes = new byte[record.value().remaining()];
-            record.value().duplicate().get(bytes);
-            var framed = SchemaFrame.of(record, part).map(frame -> DecodedPart.of(frame.id(), codec, frame.data()));
-            return framed.filter(found -> found.json() != null).or(() -> {
-                var whole = DecodedPart.of(null, codec, bytes);
-                return whole.json() != null ? Optional.of(whole) : framed.or(() -> Optional.of(whole));
-            });
-        };
+            var framed = DecodedPart.of(frame.id(), codec, frame.data());
+            if (whole.json() == null || framed.json() == null) {
+                return whole.json() == null ? framed : whole;
+            }
+            return frame.inHeader() != null
+                    ? framed
+                    : new DecodedPart(
+                            null,
+                            codec.type(),
+                            null,
+                            "It fits the schema both with and without a schema id before it."
+                                    + " Give --no-schema-id, or take the schema from the registry.");
+        });
+    }
+
+    /** Decodes all bytes with one schema. */
+    static RecordDecoder unframed(SchemaCodec codec) {
+        return (record, part) -> Optional.ofNullable(part.of(record)).map(buffer -> {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            return DecodedPart.of(null, codec, bytes);
+        });
+    }
+
+    /** Leaves only the keys to this decoder. */
+    default RecordDecoder withValuesOf(RecordDecoder values) {
+        return (record, part) -> (part == RecordPart.KEY ? this : values).decode(record, part);
     }
 }

@@ -11,7 +11,7 @@ public record RegisteredSchema(int id, SchemaCodec codec) {
     }
 
     /** See {@link SchemaCodec#ofMessage}. */
-    public RegisteredSchema ofMessage(String name, boolean writesPath) {
-        return new RegisteredSchema(id, codec.ofMessage(name, writesPath));
+    public RegisteredSchema ofMessage(String name, boolean usesPaths) {
+        return new RegisteredSchema(id, codec.ofMessage(name, usesPaths));
     }
 }

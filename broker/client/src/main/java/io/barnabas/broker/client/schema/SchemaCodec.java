@@ -13,9 +13,10 @@ public interface SchemaCodec {
      * Chooses one of the messages of a Protobuf schema.
      *
      * @param name null for the first one
-     * @param writesPath whether {@link #encode} puts the path of the message before it
+     * @param usesPaths whether {@link #encode} puts the path of the message before it, and {@link #decode} follows
+     *     a path rather than the name
      */
-    default SchemaCodec ofMessage(String name, boolean writesPath) {
+    default SchemaCodec ofMessage(String name, boolean usesPaths) {
         if (name != null) {
             throw new SchemaException("Only a Protobuf schema has messages to choose from.");
         }

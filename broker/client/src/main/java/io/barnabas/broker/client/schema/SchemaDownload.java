@@ -80,6 +80,7 @@ final class SchemaDownload {
                     && reference.get("version") instanceof Integer version)) {
                 throw RegistryClient.malformed();
             }
+            // Of two versions under one name, the first counts, as in Confluent's serializers.
             if (seen.add(name)) {
                 if (seen.size() > SchemaSource.MAX_REFERENCES
                         || texts.values().stream().mapToLong(String::length).sum() > SchemaSource.MAX_CHARS) {

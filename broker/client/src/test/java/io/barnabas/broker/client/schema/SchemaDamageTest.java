@@ -53,7 +53,7 @@ class SchemaDamageTest {
             var record = new Record(0, 0, ByteBuffer.wrap(noise), value, List.of(Header.of("__key_schema_id", noise)));
             for (var part : RecordPart.values()) {
                 RecordDecoder.through(id -> codec)
-                        .withValuesOf(codec)
+                        .withValuesOf(RecordDecoder.framedOrNot(codec))
                         .decode(record, part)
                         .map(DecodedPart::json)
                         .ifPresent(json -> assertEquals(json, jsonSchema("{}").decode(json.getBytes(UTF_8))));

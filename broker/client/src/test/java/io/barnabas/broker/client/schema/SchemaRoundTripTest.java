@@ -30,6 +30,7 @@ import static io.barnabas.broker.client.schema.SchemaSamples.roundTrip;
 import static io.barnabas.broker.client.schema.SchemaType.AVRO;
 import static io.barnabas.broker.client.schema.SchemaType.JSON;
 import static io.barnabas.broker.client.schema.SchemaType.PROTOBUF;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -85,6 +86,34 @@ class SchemaRoundTripTest {
         roundTrip(
                 proto("syntax='proto3'; message M { optional int32 a=3; oneof o { int32 b=2; }\nint32 c=1; }"),
                 "{'a':1,'b':2,'c':3}");
+    }
+
+    @Test
+    void anEnumOfProto2HasOnlyItsNumbers() {
+        var codec = proto("message M { map<string,E> m=1; optional E e=2; } enum E { A=1; B=2; }");
+        roundTrip(codec, "{'m':{'k':2}}", "{'m':{'k':'B'}}");
+        refused("field m.k ", codec, "{'m':{'k':5}}");
+        refused("field e ", codec, "{'e':5}");
+        assertEquals(quoted("{'m':{'k':5}}"), codec.decode(hex("0a050a016b1005")));
+    }
+
+    @Test
+    void twoSpellingsOfOneKeyAreRefused() {
+        refused("field m.007 ", proto("message M { map<int64,string> m=1; }"), "{'m':{'7':'a','007':'b'}}");
+    }
+
+    @Test
+    void halfOfASurrogatePairStaysEscaped() {
+        var line = quoted("{'a':'😀 cut \\ud83d'}");
+        assertEquals(line, jsonSchema("{}").decode(line.getBytes(UTF_8)));
+    }
+
+    @Test
+    void aPathOutranksTheChosenMessageOnlyIfTheSchemaIsRegistered() {
+        var codec = proto("syntax='proto3'; message A { int32 a=1; } message B { int32 b=1; }");
+        assertEquals(quoted("{'b':1}"), codec.ofMessage("B", true).decode(hex("0801")));
+        assertEquals(quoted("{'a':1}"), codec.ofMessage("B", true).decode(hex("000801")));
+        assertEquals(quoted("{'b':1}"), codec.ofMessage("B", false).decode(hex("000801")));
     }
 
     @Test

@@ -34,6 +34,7 @@ final class SchemaOptions {
     private static final String SUBJECT = "subject";
     private static final String KEY_SUBJECT = "key-subject";
     private static final String NO_PATH = "no-message-path";
+    private static final String NO_ID = "no-schema-id";
     private static final Pattern IMPORT =
             Pattern.compile("(?m)(?:^|;)\\s*import\\s+(?:public\\s+|weak\\s+)?[\"']([^\"']+)[\"']");
 
@@ -60,6 +61,7 @@ final class SchemaOptions {
                 .withRequiredArg()
                 .describedAs("URL");
         ofFiles(parser, "decodes");
+        parser.accepts(NO_ID, "says that no value begins with a schema id");
     }
 
     static void ofProduce(OptionParser parser) {
@@ -89,11 +91,17 @@ final class SchemaOptions {
     }
 
     RecordDecoder decoder() throws IOException {
-        require(MESSAGE, call.has(PROTO), PROTO);
-        var decoder = registry.map(known ->
-                        RecordDecoder.through(id -> known.byId(id).await().codec()))
+        require(MESSAGE, call.has(PROTO) || (registry.isPresent() && !call.has(AVRO)), PROTO + " or --" + REGISTRY);
+        require(NO_ID, call.has(AVRO) || call.has(PROTO), AVRO + " or --" + PROTO);
+        return ofRegistry(null)
+                .withValuesOf(ofFile().map(call.has(NO_ID) ? RecordDecoder::unframed : RecordDecoder::framedOrNot)
+                        .orElseGet(() -> ofRegistry(call.value(MESSAGE).orElse(null))));
+    }
+
+    private RecordDecoder ofRegistry(String message) {
+        return registry.map(known -> RecordDecoder.through(
+                        id -> known.byId(id).await().codec().ofMessage(message, true)))
                 .orElse(RecordDecoder.WITHOUT_REGISTRY);
-        return ofFile().map(decoder::withValuesOf).orElse(decoder);
     }
 
     /** Empty if the values stay as they are. Data of a schema file has no id before it. */

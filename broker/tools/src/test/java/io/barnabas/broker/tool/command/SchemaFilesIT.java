@@ -2,12 +2,14 @@ package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import com.sun.net.httpserver.HttpServer;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.command.MirrorPair.End;
 import io.barnabas.storage.testing.Wait;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** {@code produce} and {@code consume} with schemas from files, and {@code consume --last}. */
@@ -92,6 +95,41 @@ class SchemaFilesIT {
         var decoded = node.run("consume framed" + avro());
         assertEquals(List.of(2, framed + "\n"), List.of(decoded.code(), decoded.out()));
         assertHas(decoded.err(), "offset 0 of framed-0 is not decoded. The data does not fit");
+    }
+
+    /** The id 0 is the byte with which a schema id begins, and the rest is an order too. */
+    @Test
+    void aValueWithTwoReadingsIsNotGuessed() throws Exception {
+        var order = "{\"id\":0,\"customer\":{\"name\":\"Good morning everyone\"}}\n";
+        node.done("produce twice " + file("twice.json", order) + avro());
+
+        var unsure = node.run("consume twice" + avro());
+        assertEquals(2, unsure.code(), unsure.out());
+        assertHas(unsure.err(), "offset 0 of twice-0 is not decoded", "--no-schema-id");
+        var told = node.run("consume twice --no-schema-id" + avro());
+        assertEquals(List.of(0, order), List.of(told.code(), told.out()));
+        node.refuses("consume twice --no-schema-id", "needs --avro-schema or --proto");
+    }
+
+    @Test
+    void aMessageWithoutItsPathIsReadByItsName() throws Exception {
+        byte[] answer = """
+                {"id":7,"schemaType":"PROTOBUF","schema":"message A { optional int32 a=1; } message B { optional int32 b=1; }"}""".getBytes(UTF_8);
+        var registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        registry.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, answer.length);
+            exchange.getResponseBody().write(answer);
+            exchange.close();
+        });
+        registry.start();
+        try {
+            var options = " --message B --schema-registry http://127.0.0.1:"
+                    + registry.getAddress().getPort();
+            node.done("produce pathless --no-message-path " + file("b.json", "{\"b\":1}") + options);
+            assertEquals("{\"b\":1}\n", node.run("consume pathless" + options).out());
+        } finally {
+            registry.stop(0);
+        }
     }
 
     /** The record has the size of a long. */

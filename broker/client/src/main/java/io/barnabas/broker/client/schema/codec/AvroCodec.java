@@ -53,20 +53,4 @@ record AvroCodec(Schema schema) implements FormatCodec {
         EncoderFactory.get().directBinaryEncoder(datum, null).writeBytes(content);
         return datum.toByteArray();
     }
-
-    /** Whether JSON cannot tell the branches of a union apart. A value then has the form {"TYPE": value}. */
-    static boolean isAmbiguous(Schema union) {
-        return union.getTypes().stream().map(AvroCodec::kindInJson).distinct().count()
-                < union.getTypes().size();
-    }
-
-    private static String kindInJson(Schema branch) {
-        return switch (branch.getType()) {
-            case RECORD, MAP -> "object";
-            case INT, LONG, FLOAT, DOUBLE -> AvroTime.of(branch).isPresent() ? "string" : "number";
-            case BYTES, FIXED -> AvroToJson.decimalOf(branch).isPresent() ? "number" : "string";
-            case STRING, ENUM -> "string";
-            default -> branch.getType().name();
-        };
-    }
 }

@@ -24,7 +24,7 @@ final class AvroToJson {
     private final BinaryDecoder in;
     private final JsonGenerator out;
     /** By identity, because the hash of a schema takes a walk through all of it. */
-    private final IdentityHashMap<Schema, Boolean> ambiguous = new IdentityHashMap<>();
+    private final IdentityHashMap<Schema, UnionForm> forms = new IdentityHashMap<>();
 
     AvroToJson(byte[] data, JsonGenerator out) {
         bytes = new ByteArrayInputStream(data);
@@ -96,10 +96,13 @@ final class AvroToJson {
 
     private void union(Schema schema) throws IOException {
         var branch = choose(schema.getTypes(), readInt());
-        boolean isOnlyOptional = schema.getTypes().size() <= 2 && schema.isNullable();
-        if (isOnlyOptional
-                || branch.getType() == Schema.Type.NULL
-                || !(ambiguous.computeIfAbsent(schema, AvroCodec::isAmbiguous) || isNextNonFinite(branch))) {
+        boolean isNamed =
+                switch (forms.computeIfAbsent(schema, UnionForm::of)) {
+                    case PLAIN -> false;
+                    case NAMED_IF_NOT_FINITE -> isNextNonFinite(branch);
+                    case NAMED -> branch.getType() != Schema.Type.NULL;
+                };
+        if (!isNamed) {
             convert(branch);
             return;
         }
@@ -109,7 +112,6 @@ final class AvroToJson {
         out.writeEndObject();
     }
 
-    /** JSON has NaN and the infinities only as strings, which would pass for another branch. */
     private boolean isNextNonFinite(Schema branch) throws IOException {
         bytes.mark(Double.BYTES);
         double next =

@@ -61,10 +61,10 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
         }
 
         @Override
-        public SchemaCodec ofMessage(String name, boolean writesPath) {
+        public SchemaCodec ofMessage(String name, boolean usesPaths) {
             return codec instanceof ProtobufCodec protobuf
-                    ? new Guarded(protobuf.ofMessage(name, writesPath))
-                    : SchemaCodec.super.ofMessage(name, writesPath);
+                    ? new Guarded(protobuf.ofMessage(name, usesPaths))
+                    : SchemaCodec.super.ofMessage(name, usesPaths);
         }
 
         private static void requireSize(int size) {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.Writer;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -17,6 +19,7 @@ final class JsonOutput extends Writer {
     /** The time for the digits of a number grows with the square of its length. */
     private static final int MAX_DECIMAL_BYTES = 256;
 
+    private static final Pattern HALF_PAIR = Pattern.compile("\\p{Cs}");
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamWriteConstraints(
                     StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
@@ -35,7 +38,11 @@ final class JsonOutput extends Writer {
         var generator = FACTORY.createGenerator(output);
         content.writeTo(generator);
         generator.close();
-        return output.text.toString();
+        // UTF-8 would have a question mark in its place.
+        return HALF_PAIR
+                .matcher(output.text)
+                .replaceAll(half ->
+                        "\\\\u" + HexFormat.of().toHexDigits(half.group().charAt(0)));
     }
 
     /** @param unscaled in two's complement, the highest byte first */

@@ -135,14 +135,14 @@ final class JsonToAvro {
         if (!isDefault) {
             attempts.sort(Comparator.comparing((Attempt attempt) -> isNumber(branches.get(attempt.branch))
                             == input.node().isTextual())
-                    .thenComparingInt(attempt -> rounding(branches.get(attempt.branch))));
+                    .thenComparingInt(attempt -> change(branches.get(attempt.branch))));
         }
         var name = input.node().isObject() && input.node().size() == 1 && !isDefault
                 ? input.names().get(0)
                 : null;
         var named = name == null ? null : schema.getIndexNamed(name);
         if (named != null) {
-            boolean isPlainObject = !AvroCodec.isAmbiguous(schema)
+            boolean isPlainObject = UnionForm.of(schema) != UnionForm.NAMED
                     && branches.stream()
                             .anyMatch(branch ->
                                     branch.getType() == Schema.Type.RECORD || branch.getType() == Schema.Type.MAP);
@@ -167,11 +167,12 @@ final class JsonToAvro {
                         "one of " + branches.stream().map(Schema::getFullName).toList());
     }
 
-    /** The other types refuse a number that they cannot keep. */
-    private static int rounding(Schema schema) {
+    /** How much a type may change what it accepts: by rounding, or by taking a word for Base64. */
+    private static int change(Schema schema) {
         return switch (schema.getType()) {
             case FLOAT -> 2;
             case DOUBLE -> 1;
+            case BYTES, FIXED -> schema.getLogicalType() == null ? 1 : 0;
             default -> 0;
         };
     }

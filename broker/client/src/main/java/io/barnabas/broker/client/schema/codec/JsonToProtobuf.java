@@ -78,29 +78,32 @@ final class JsonToProtobuf {
 
     private void set(DynamicMessage.Builder message, FieldDescriptor field, JsonInput input) {
         if (field.isMapField()) {
-            var key = field.getMessageType().findFieldByNumber(1);
-            var value = field.getMessageType().findFieldByNumber(2);
-            for (var name : input.names()) {
-                boolean isFlag = key.getType() == FieldDescriptor.Type.BOOL && name.matches("true|false");
-                var entry = input.field(name);
-                message.addRepeatedField(
-                        field,
-                        DynamicMessage.newBuilder(field.getMessageType())
-                                .setField(
-                                        key,
-                                        value(
-                                                key,
-                                                entry.with(
-                                                        isFlag
-                                                                ? BooleanNode.valueOf(name.equals("true"))
-                                                                : TextNode.valueOf(name))))
-                                .setField(value, value(value, entry))
-                                .buildPartial());
-            }
+            addEntries(message, field, input);
         } else if (field.isRepeated()) {
             input.items().forEach(item -> message.addRepeatedField(field, value(field, item)));
         } else {
             message.setField(field, value(field, input));
+        }
+    }
+
+    private void addEntries(DynamicMessage.Builder message, FieldDescriptor map, JsonInput input) {
+        var keyField = map.getMessageType().findFieldByNumber(1);
+        var valueField = map.getMessageType().findFieldByNumber(2);
+        var keys = new HashSet<Object>();
+        for (var name : input.names()) {
+            boolean isFlag = keyField.getType() == FieldDescriptor.Type.BOOL && name.matches("true|false");
+            var entry = input.field(name);
+            var key = value(
+                    keyField, entry.with(isFlag ? BooleanNode.valueOf(name.equals("true")) : TextNode.valueOf(name)));
+            if (!keys.add(key)) {
+                throw entry.refusal("has the same key as an earlier one");
+            }
+            message.addRepeatedField(
+                    map,
+                    DynamicMessage.newBuilder(map.getMessageType())
+                            .setField(keyField, key)
+                            .setField(valueField, value(valueField, entry))
+                            .buildPartial());
         }
     }
 
@@ -123,7 +126,12 @@ final class JsonToProtobuf {
     private static Object constant(FieldDescriptor field, JsonInput input) {
         var type = field.getEnumType();
         if (input.node().isNumber()) {
-            return type.findValueByNumberCreatingIfUnknown((int) input.integer(Integer.SIZE, true));
+            var constant = type.findValueByNumberCreatingIfUnknown((int) input.integer(Integer.SIZE, true));
+            // A reader of proto2 would see the default in its place.
+            if (constant.getIndex() < 0 && field.legacyEnumFieldTreatedAsClosed()) {
+                throw input.unlike("one of " + type.getValues());
+            }
+            return constant;
         }
         return Optional.ofNullable(type.findValueByName(input.text()))
                 .orElseThrow(() -> input.unlike("one of " + type.getValues()));

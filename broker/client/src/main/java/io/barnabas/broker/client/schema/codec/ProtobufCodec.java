@@ -21,9 +21,10 @@ import io.barnabas.broker.client.schema.SchemaType;
  * Protobuf, with or without the path of its message before it: a count and so many indexes, or one 0 for the first
  * message. No message begins with a byte below 8, so a short path is never mistaken.
  *
- * @param chosen null if the path decides, or else the first message counts
+ * @param chosen the message of data without a path; null for the first one
+ * @param usesPaths whether a path is written, and outranks the chosen message
  */
-record ProtobufCodec(FileDescriptor file, Descriptor chosen, boolean writesPath) implements FormatCodec {
+record ProtobufCodec(FileDescriptor file, Descriptor chosen, boolean usesPaths) implements FormatCodec {
     private static final int LOWEST_TAG = 8;
 
     static ProtobufCodec of(SchemaSource source) throws IOException {
@@ -90,23 +91,24 @@ record ProtobufCodec(FileDescriptor file, Descriptor chosen, boolean writesPath)
     private Descriptor readPath(CodedInputStream in, byte first) throws IOException {
         var message = file.getMessageTypes().get(0);
         var choices = file.getMessageTypes();
+        boolean followsPath = chosen == null || usesPaths;
         for (int left = in.readSInt32(); left != 0; left--) {
             int index = in.readSInt32();
             if (left > 0 && index >= 0 && index < choices.size()) {
                 message = choices.get(index);
                 choices = nested(message);
-            } else if (left < 0 || chosen == null || !isPath(first)) {
+            } else if (left < 0 || followsPath || !isPath(first)) {
                 throw new IOException("its path names a message that the schema does not have");
             }
         }
-        return chosen != null ? chosen : message;
+        return followsPath ? message : chosen;
     }
 
     @Override
     public byte[] encode(JsonInput input) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = CodedOutputStream.newInstance(bytes);
-        if (writesPath) {
+        if (usesPaths) {
             var path = new ArrayList<Integer>();
             for (var step = withoutPath(); step != null; step = step.getContainingType()) {
                 path.add(

@@ -129,7 +129,7 @@ final class ProtobufToJson {
             var entries = new LinkedHashMap<String, Object>();
             var type = field.getMessageType();
             for (var entry : (List<?>) value) {
-                entries.put(text(type.findFieldByNumber(1), valueOf((Message) entry, 1)), valueOf((Message) entry, 2));
+                entries.put(text(type.findFieldByNumber(1), valueOf((Message) entry, 1)), mapValue((Message) entry));
             }
             out.writeStartObject();
             for (var entry : entries.entrySet()) {
@@ -146,6 +146,17 @@ final class ProtobufToJson {
         } else {
             value(field, value);
         }
+    }
+
+    /** In proto2, the library keeps a number that an enum lacks as an unknown field, and returns the default. */
+    private static Object mapValue(Message entry) {
+        var value = valueOf(entry, 2);
+        var unknown = entry.getUnknownFields().getField(2).getVarintList();
+        return value instanceof EnumValueDescriptor constant && !unknown.isEmpty()
+                ? constant.getType()
+                        .findValueByNumberCreatingIfUnknown(
+                                unknown.get(unknown.size() - 1).intValue())
+                : value;
     }
 
     private void value(FieldDescriptor field, Object value) throws IOException {
