@@ -63,6 +63,7 @@ public final class WebPage {
     private final Semaphore searches = new Semaphore(PageTurns.AT_A_TIME - 1);
 
     private final Semaphore encodings = new Semaphore(MAX_ENCODINGS);
+    private final ActionAttempts attempts = new ActionAttempts();
     private final Site site;
     private final HostNames names;
     private final VisitorAuthenticator visitors;
@@ -227,11 +228,11 @@ public final class WebPage {
         var reply = inTurn(call, () -> {
             var visitor = visitors.admit(call);
             var form = Parameters.parse(call.form(), site.nodeId(), false).with(schemas);
-            Supplier<Object> action = () -> {
+            Supplier<Object> action = () -> attempts.once(call, visitor.name(), form, () -> {
                 try (var client = site.connect(visitor.security())) {
                     return PageActions.run(call, visitor.name(), form, client);
                 }
-            };
+            });
             if (!RecordWriting.needsRegistry(form)) {
                 return action.get();
             }

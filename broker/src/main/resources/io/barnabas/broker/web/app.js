@@ -44,6 +44,10 @@ async function refresh(shown) {
     if (!document.hidden && !awaitsLogin) {
       await shown.refresh();
       tell(null);
+      // What was not found may exist by now.
+      if (shown === view && !awaitsLogin && !shown.element.isConnected) {
+        fill(content, shown.element);
+      }
     }
   } catch (error) {
     if (error.status === 401) {
@@ -59,7 +63,12 @@ async function refresh(shown) {
 }
 
 function askForLogin(accepts) {
-  if (session()) {
+  if (session() && document.querySelector('dialog')) {
+    // A reload would lose what was typed there, or the result.
+    awaitsLogin = true;
+    fill(content, element('p.notice.warning', {}, 'Your session has ended.'));
+    addEventListener('dialog-closed', forget);
+  } else if (session()) {
     forget();
   } else if (!awaitsLogin) {
     awaitsLogin = true;

@@ -1,6 +1,6 @@
 // The dialog of an action: a form, then perhaps a question, then the result.
 import {element, fill} from './elements.js';
-import {ask} from './server.js';
+import {ask, isActing} from './server.js';
 
 /** @typedef {Record<string, string>} Values */
 /** @typedef {{question: (Node | string | null)[], label: string, run: () => Promise<string>}} Confirmation */
@@ -8,9 +8,11 @@ import {ask} from './server.js';
 
 /** @type {Promise<{actions: boolean, registry: boolean}> | null} */
 let known = null;
+const RETRY_MS = 2_000;
 
 // A form must not stay above a view that it is not about.
-addEventListener('hashchange', () => document.querySelector('dialog form:not([aria-busy])')?.closest('dialog')?.close());
+addEventListener('hashchange', () => isActing() || document.querySelector('dialog form')?.closest('dialog')?.close());
+addEventListener('beforeunload', event => isActing() && event.preventDefault());
 
 /** What the node lets this page do. */
 export function features() {
@@ -29,7 +31,13 @@ export function features() {
 export function actionBar(buttons) {
   const bar = element('div.action-bar', {hidden: true},
     Object.entries(buttons).map(([label, click]) => element('button.button', {type: 'button', click}, label)));
-  features().then(({actions}) => bar.hidden = !actions);
+  const reveal = () => features().then(({actions}) => {
+    bar.hidden = !actions;
+    if (known === null && bar.isConnected) {
+      setTimeout(reveal, RETRY_MS);
+    }
+  });
+  reveal();
   return bar;
 }
 
@@ -71,25 +79,27 @@ export function problemOf(error) {
  */
 export function openDialog(title, fields, label, step) {
   const heading = element('h2', {id: 'dialog-title'}, title);
-  // A request that was sent cannot be cancelled, so the dialog stays to tell its result.
-  const isBusy = () => dialog.querySelector('[aria-busy]') !== null;
   const dialog = /** @type {HTMLDialogElement} */ (element('dialog.card', {
     'aria-labelledby': 'dialog-title',
-    cancel: (/** @type {Event} */ event) => isBusy() && event.preventDefault(),
+    // A change that was sent cannot be cancelled, so the dialog stays to tell its result.
+    cancel: (/** @type {Event} */ event) => isActing() && event.preventDefault(),
     // Browsers do not let a page refuse a second Escape.
-    close: () => isBusy() ? dialog.showModal() : dialog.remove(),
+    close: () => isActing() ? dialog.showModal() : remove(dialog),
+    beforeinput: (/** @type {Event} */ event) => isActing() && event.preventDefault(),
   }));
-  const closer = (/** @type {string} */ text) => element('button.button', {type: 'button', click: () => isBusy() || dialog.close()}, text);
+  ignoreRepetitions(dialog);
+  const closer = (/** @type {string} */ text) => element('button.button', {type: 'button', click: () => isActing() || dialog.close()}, text);
+  const problem = element('div', {role: 'alert'});
+  const first = formOf([...fields, problem], element('button.button.primary', {}, label), step);
 
   /**
    * @param {(Node | string | null)[]} content
    * @param {HTMLElement} submit
    * @param {Step} next
    */
-  function show(content, submit, next) {
-    const problem = element('div', {role: 'alert'});
-    const cancel = closer('Cancel');
-    const form = element('form', {}, content, problem, element('div.action-bar', {}, cancel, submit));
+  function formOf(content, submit, next) {
+    const waiting = element('span.waiting', {'aria-live': 'polite'});
+    const form = element('form', {}, content, element('div.action-bar', {}, waiting, closer('Cancel'), submit));
     form.addEventListener('submit', async event => {
       event.preventDefault();
       // A second click must not write a second record.
@@ -97,31 +107,72 @@ export function openDialog(title, fields, label, step) {
         return;
       }
       form.setAttribute('aria-busy', 'true');
+      fill(problem);
+      fill(waiting, 'Waiting for the broker…');
       try {
         advance(await next(valuesOf(form)));
       } catch (error) {
+        // Only the first form has the fields in which a mistake can be corrected.
+        if (form !== first) {
+          show(first, 'input, select, textarea');
+        }
         fill(problem, problemOf(error));
       }
+      fill(waiting);
       form.removeAttribute('aria-busy');
     });
-    fill(dialog, heading, form);
-    return cancel;
+    return form;
+  }
+
+  /**
+   * @param {HTMLElement} content
+   * @param {string} focused a selector
+   */
+  function show(content, focused) {
+    fill(dialog, heading, content);
+    /** @type {HTMLElement} */ (content.querySelector(focused)).focus();
   }
 
   /** @param {string | Confirmation} outcome */
   function advance(outcome) {
     if (typeof outcome === 'string') {
-      const close = closer('Close');
-      fill(dialog, heading, element('p', {role: 'status'}, outcome), element('div.action-bar', {}, close));
-      close.focus();
+      show(element('div', {}, element('p', {role: 'status'}, outcome), element('div.action-bar', {}, closer('Close'))), 'button');
       dispatchEvent(new Event('cluster-changed'));
     } else {
-      // An Enter too many must destroy nothing.
-      show(outcome.question, element('button.button.danger', {}, outcome.label), outcome.run).focus();
+      // Cancel gets the focus, because an Enter too many must destroy nothing.
+      show(formOf(outcome.question, element('button.button.danger', {}, outcome.label), outcome.run), 'button');
     }
   }
 
-  show(fields, element('button.button.primary', {}, label), step);
-  document.body.append(dialog);
+  document.body.append(fill(dialog, heading, first));
   dialog.showModal();
+}
+
+/**
+ * The rest of a double click or of a held Enter would press a button that the user has not seen yet.
+ *
+ * @param {HTMLElement} dialog
+ */
+function ignoreRepetitions(dialog) {
+  dialog.addEventListener('click', event => {
+    if (event.detail > 1 && event.target instanceof HTMLButtonElement) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  }, {capture: true});
+  dialog.addEventListener('keydown', event => {
+    if (event.repeat && event.key === 'Enter' && !(event.target instanceof HTMLTextAreaElement)) {
+      event.preventDefault();
+    }
+  });
+}
+
+/** @param {HTMLElement} dialog */
+function remove(dialog) {
+  dialog.remove();
+  // The button that has opened it may be gone with its view.
+  if (document.activeElement === document.body) {
+    document.getElementById('content')?.focus();
+  }
+  dispatchEvent(new Event('dialog-closed'));
 }

@@ -15,11 +15,18 @@ export function groupActions(group, topics) {
     'Reset offsets': () => openDialog(`Reset the offsets of ${group}`, [
       topicField(),
       select('To', 'to', [['beginning', 'the beginning'], ['end', 'the end'], ['offset', 'an offset'], ['time', 'a time']]),
-      field('The offset, if chosen', 'offset', {inputmode: 'numeric'}),
-      field('The time, if chosen', 'time', {type: 'datetime-local', step: 1}),
+      field('The offset', 'offset', {inputmode: 'numeric', input: chooseTyped}),
+      field('The time', 'time', {type: 'datetime-local', step: 1, input: chooseTyped}),
     ], 'Preview', values => reset(group, values)),
     'Delete offsets': () => openDialog(`Delete the offsets of ${group}`, [topicField()], 'Preview', ({topic}) => remove(group, topic)),
   });
+}
+
+/** @param {Event} event of the field for the offset or for the time */
+function chooseTyped(event) {
+  const {form, name} = /** @type {HTMLInputElement} */ (event.target);
+  const to = /** @type {HTMLSelectElement} */ (form?.elements.namedItem('to'));
+  to.value = name;
 }
 
 /**

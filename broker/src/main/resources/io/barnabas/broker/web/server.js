@@ -1,31 +1,46 @@
 import {send} from './session.js';
 
+/** Longer than a node waits for the cluster, so that its reason comes first. */
+const TIMEOUT_MS = 90_000;
+let actions = 0;
+
 /** Sends a request to the broker. Throws an Error with a sentence for the user. */
-export async function ask(question, parameters = {}) {
-  let answer;
-  try {
-    answer = await send(`/api/${question}?${new URLSearchParams(parameters)}`);
-  } catch {
-    throw new Error('The broker does not answer. This page tries again until it does.');
-  }
-  return bodyOf(answer);
+export function ask(question, parameters = {}) {
+  return request(`/api/${question}?${new URLSearchParams(parameters)}`, {}, 'This page tries again until it does.');
 }
 
 /** Asks for a change, and returns the sentence about it. */
 export async function act(action, form) {
   const unsure = 'The change may have been made all the same.';
-  const answer = await send(`/api/actions/${action}`, 'POST', new URLSearchParams(form)).catch(() => {
-    throw new Error(`The broker does not answer. ${unsure}`);
-  });
-  const body = await bodyOf(answer).catch(error => {
+  // A browser may send a request twice, and the broker knows it by this.
+  const attempt = crypto.getRandomValues(new Uint32Array(4)).join('-');
+  actions++;
+  try {
+    return (await request(`/api/actions/${action}`, {method: 'POST', body: new URLSearchParams({...form, attempt})}, unsure)).done;
+  } catch (error) {
     throw error.status >= 500 ? new Error(`${error.message} ${unsure}`) : error;
-  });
-  return body.done;
+  } finally {
+    actions--;
+  }
 }
 
-async function bodyOf(answer) {
-  const body = await answer.json().catch(() => ({error: `The broker answers with status ${answer.status}.`}));
-  if (!answer.ok) {
+/** Whether a change is under way. */
+export function isActing() {
+  return actions > 0;
+}
+
+async function request(url, options, ifSilent) {
+  let answer, text;
+  try {
+    answer = await send(url, {...options, signal: AbortSignal.timeout(TIMEOUT_MS)});
+    text = await answer.text();
+  } catch {
+    throw new Error(`The broker does not answer. ${ifSilent}`);
+  }
+  const type = answer.headers.get('Content-Type') ?? '';
+  const body = type.startsWith('application/json') ? JSON.parse(text)
+    : {error: type.startsWith('text/plain') && text.trim() || `The broker answers with status ${answer.status}.`};
+  if (!answer.ok || !type.startsWith('application/json')) {
     throw Object.assign(new Error(body.error), {status: answer.status, accepts: body.accepts});
   }
   return body;

@@ -10,12 +10,11 @@ export function session() {
  * Sends a request in the name of the visitor.
  *
  * @param {string} url
- * @param {string} [method]
- * @param {URLSearchParams} [body]
+ * @param {RequestInit} [options]
  */
-export function send(url, method = 'GET', body = undefined) {
+export function send(url, options = {}) {
   const known = session();
-  return fetch(url, {method, body, headers: {'X-Barnabas-Session': known?.token ?? 'none'}});
+  return fetch(url, {...options, headers: {'X-Barnabas-Session': known?.token ?? 'none'}});
 }
 
 /**
@@ -38,7 +37,7 @@ export async function logIn(user, password) {
 /** Loads the page again, so that nothing of what this user has seen is left. */
 export async function logOut() {
   try {
-    await send('/api/logout', 'POST');
+    await send('/api/logout', {method: 'POST'});
   } finally {
     forget();
   }

@@ -303,6 +303,26 @@ class PageActionsIT {
     }
 
     @Test
+    void theSameAttemptGetsTheSameAnswerAndChangesNothingMore() throws Exception {
+        assertHas(act(404, "write-record", "topic=again&value=a&attempt=1"), "again");
+        var created = act(200, "create-topic", "topic=again&attempt=1");
+        assertEquals(created, act(200, "create-topic", "topic=again&attempt=1"));
+        act(404, "write-record", "topic=again&value=a&attempt=1");
+
+        var write =
+                post("admin", "write-record", "topic=again&value=a&attempt=2").build();
+        var both =
+                List.of(HTTP.sendAsync(write, BodyHandlers.ofString()), HTTP.sendAsync(write, BodyHandlers.ofString()));
+        for (var response : both) {
+            assertHas(response.get().body(), "Wrote offset 0");
+        }
+        expect(403, post("bob", "write-record", "topic=again&value=a&attempt=2"));
+        assertHas(act(200, "write-record", "topic=again&value=b&attempt=2"), "Wrote offset 1");
+        assertHas(act(200, "write-record", "topic=again&value=b"), "Wrote offset 2");
+        assertHas(act(200, "write-record", "topic=again&value=b"), "Wrote offset 3");
+    }
+
+    @Test
     void aHangingRegistryKeepsNoOtherActionFromRunning() throws Exception {
         act(200, "create-topic", "topic=hanging");
         var write = post("admin", "write-record", "topic=hanging&valueAs=schema&value=%22a%22");

@@ -163,6 +163,39 @@ final class Browser implements AutoCloseable {
         return (Boolean) run("return window.pendingClick?.signal.aborted ?? true");
     }
 
+    /** What an element gets that appears under the pointer in the middle of a double click. */
+    void clickAsSecondOfTwo(String css) {
+        await(css + " must be there to click", () -> !all(css).isEmpty());
+        var middle = (List<?>) run(
+                "const box = document.querySelector(arguments[0]).getBoundingClientRect();"
+                        + "return [box.x + box.width / 2, box.y + box.height / 2]",
+                css);
+        for (var type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", middle.get(0), "y", middle.get(1), "button", "left", "clickCount", 2));
+        }
+    }
+
+    /** What the keyboard sends while Enter stays down. */
+    void repeatEnter(int times) {
+        for (int i = 0; i < times; i++) {
+            driver.executeCdpCommand(
+                    "Input.dispatchKeyEvent",
+                    Map.of(
+                            "type",
+                            "keyDown",
+                            "key",
+                            "Enter",
+                            "windowsVirtualKeyCode",
+                            13,
+                            "text",
+                            "\r",
+                            "autoRepeat",
+                            true));
+        }
+    }
+
     /** Chooses a value in the list with this label. */
     void choose(String label, String value) {
         await("There must be \"" + value + "\" in " + label, () -> {
@@ -213,7 +246,8 @@ final class Browser implements AutoCloseable {
         run("""
                 const {fetch} = window;
                 const released = new Promise(release => window.releaseRequests = release);
-                window.fetch = (...request) => released.then(() => fetch(...request));
+                const aborted = signal => new Promise(end => signal?.aborted ? end() : signal?.addEventListener('abort', end));
+                window.fetch = (url, options) => Promise.race([released, aborted(options.signal)]).then(() => fetch(url, options));
                 """);
     }
 

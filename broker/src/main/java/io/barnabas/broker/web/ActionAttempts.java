@@ -1,0 +1,71 @@
+package io.barnabas.broker.web;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.protocol.ApiException;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Runs each attempt at an action once. A browser sends a POST again by itself if a kept connection breaks before the
+ * response, so the page puts a random {@code attempt} into each form. Thread-safe.
+ */
+final class ActionAttempts {
+    private static final int MAX_KEPT = 1_000;
+    private static final int MAX_REASON_CHARS = 500;
+
+    /** The oldest comes first. An outcome returns the answer, or throws the refusal. */
+    private final Map<UUID, CompletableFuture<Supplier<Object>>> outcomes = new LinkedHashMap<>();
+
+    /** A repetition waits for the first request, and ends as that one did. */
+    Object once(HttpCall call, String visitor, Parameters form, Supplier<Object> action) {
+        if (!form.has("attempt")) {
+            return action.get();
+        }
+        // With the whole form in the key, another change never passes for done.
+        var key = UUID.nameUUIDFromBytes(
+                String.join("\n", visitor, call.uri().getPath(), call.form()).getBytes(UTF_8));
+        var outcome = new CompletableFuture<Supplier<Object>>();
+        var earlier = register(key, outcome);
+        if (earlier != null) {
+            return earlier.join().get();
+        }
+        try {
+            var answer = action.get();
+            outcome.complete(() -> answer);
+            return answer;
+        } catch (ApiException | IllegalArgumentException e) {
+            var refusal = shortened(e);
+            outcome.complete(() -> {
+                throw refusal;
+            });
+            throw e;
+        } finally {
+            // This counts only after an unexpected failure.
+            outcome.cancel(false);
+        }
+    }
+
+    private synchronized CompletableFuture<Supplier<Object>> register(
+            UUID key, CompletableFuture<Supplier<Object>> outcome) {
+        var earlier = outcomes.putIfAbsent(key, outcome);
+        if (outcomes.size() > MAX_KEPT) {
+            outcomes.remove(outcomes.keySet().iterator().next());
+        }
+        return earlier;
+    }
+
+    /** A reason can quote much of the form. */
+    private static RuntimeException shortened(RuntimeException refusal) {
+        var whole = String.valueOf(refusal.getMessage());
+        var reason = whole.substring(0, Math.min(whole.length(), MAX_REASON_CHARS));
+        return refusal instanceof ApiException known
+                ? new ApiException(known.error(), reason)
+                : new IllegalArgumentException(reason);
+    }
+}
