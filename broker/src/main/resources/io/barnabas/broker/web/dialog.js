@@ -98,7 +98,7 @@ export function openDialog(title, fields, label, step) {
    * @param {Step} next
    */
   function formOf(content, submit, next) {
-    const waiting = element('span.waiting', {'aria-live': 'polite'});
+    const waiting = element('span.busy-note', {'aria-live': 'polite'});
     const form = element('form', {}, content, element('div.action-bar', {}, waiting, closer('Cancel'), submit));
     form.addEventListener('submit', async event => {
       event.preventDefault();
