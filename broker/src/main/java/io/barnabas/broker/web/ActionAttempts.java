@@ -12,7 +12,7 @@ import io.barnabas.protocol.ApiException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Runs each attempt at an action once. A browser sends a POST again by itself if a kept connection breaks before the
+ * Runs each attempt at an action once. A browser sends a POST again by itself if a keep-alive connection breaks before the
  * response, so the page puts a random {@code attempt} into each form. Thread-safe.
  */
 final class ActionAttempts {

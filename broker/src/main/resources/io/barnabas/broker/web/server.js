@@ -1,6 +1,6 @@
 import {send} from './session.js';
 
-/** Longer than a node waits for the cluster, so that its reason comes first. */
+/** Longer than the node's own request timeout, so that the user sees the node's error if there is one. */
 const TIMEOUT_MS = 90_000;
 let actions = 0;
 
@@ -12,7 +12,7 @@ export function ask(question, parameters = {}) {
 /** Asks for a change, and returns the sentence about it. */
 export async function act(action, form) {
   const unsure = 'The change may have been made all the same.';
-  // A browser may send a request twice, and the broker knows it by this.
+  // A browser may send a request twice. The node recognizes the second one by this id.
   const attempt = crypto.getRandomValues(new Uint32Array(4)).join('-');
   actions++;
   try {

@@ -323,6 +323,17 @@ class PageActionsIT {
     }
 
     @Test
+    void onlyTheBeginningOfALongRefusalIsKept() throws Exception {
+        act(200, "create-topic", "topic=wordy");
+        var form = "topic=wordy&confirm=wordy&attempt=1&configs=" + "k".repeat(10_000) + "%3D";
+        assertHas(act(400, "configure-topic", form), "k".repeat(10_000));
+
+        var repeated = act(400, "configure-topic", form);
+        assertHas(repeated, "The topic has no config k");
+        assertTrue(repeated.length() < 1_000, repeated.length() + " characters");
+    }
+
+    @Test
     void aHangingRegistryKeepsNoOtherActionFromRunning() throws Exception {
         act(200, "create-topic", "topic=hanging");
         var write = post("admin", "write-record", "topic=hanging&valueAs=schema&value=%22a%22");

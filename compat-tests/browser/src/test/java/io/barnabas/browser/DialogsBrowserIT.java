@@ -79,7 +79,7 @@ class DialogsBrowserIT extends ActionsFixture {
         assertEquals(4, State.of("held").end());
     }
 
-    /** Chromium does this by itself if a kept connection breaks before the response. */
+    /** Chromium resends a POST if a keep-alive connection breaks before the response. */
     @Test
     void aRequestThatIsSentAgainWritesOneRecord() throws Exception {
         addTopicAndGroup("resent");

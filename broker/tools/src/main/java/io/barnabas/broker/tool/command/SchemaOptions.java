@@ -61,7 +61,7 @@ final class SchemaOptions {
                 .withRequiredArg()
                 .describedAs("URL");
         ofFiles(parser, "decodes");
-        parser.accepts(NO_ID, "says that no value begins with a schema id");
+        parser.accepts(NO_ID, "decodes each whole value, and looks for no schema id");
     }
 
     static void ofProduce(OptionParser parser) {

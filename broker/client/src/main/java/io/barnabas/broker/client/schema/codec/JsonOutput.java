@@ -38,7 +38,7 @@ final class JsonOutput extends Writer {
         var generator = FACTORY.createGenerator(output);
         content.writeTo(generator);
         generator.close();
-        // UTF-8 would have a question mark in its place.
+        // A lone surrogate must be escaped, because UTF-8 would turn it into a question mark.
         return HALF_PAIR
                 .matcher(output.text)
                 .replaceAll(half ->
