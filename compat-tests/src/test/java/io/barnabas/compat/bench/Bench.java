@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.logging.Level;
@@ -126,11 +127,9 @@ public final class Bench {
             loaded(loads, joins);
         }
         if (isWanted(CapacityCurve.NAME)) {
-            var products = addsKafka
-                    ? List.of(Product.APACHE_KAFKA, baseline, Product.BARNABAS)
-                    : List.of(baseline, Product.BARNABAS);
+
             new CapacityCurve(rates, scale, ReservedCores.ofThisProcess(), figures)
-                    .run(products, home, rounds, resultFile("capacity.svg"));
+                    .run(products(), home, rounds, resultFile("capacity.svg"));
         }
         overTls();
         var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
@@ -161,6 +160,12 @@ public final class Bench {
         fresh("backlog", (product, folder, into) -> Backlog.run(product, folder, into, warmUp, limitMib), 0);
         var ofKafka = addsKafka ? figures.against(Product.APACHE_KAFKA) : new Figures(baseline);
         return List.of(figures, ofKafka, ofAcls, ofAgent, ofBacklogs);
+    }
+
+    private List<Product> products() {
+        return addsKafka
+                ? List.of(Product.APACHE_KAFKA, baseline, Product.BARNABAS)
+                : List.of(baseline, Product.BARNABAS);
     }
 
     private static Path resultFile(String name) throws IOException {
@@ -314,9 +319,11 @@ public final class Bench {
         }
     }
 
-    /** Every other round begins with the other broker. Compared with itself, the second of a pair needed 7 % more CPU. */
-    static <T> List<T> inTurn(List<T> pair, int round) {
-        return round % 2 == 0 ? pair : List.of(pair.get(1), pair.get(0));
+    /** Each round begins with another broker. Compared with itself, the second of a pair needed 7 % more CPU. */
+    static <T> List<T> inTurn(List<T> brokers, int round) {
+        var turns = new ArrayList<>(brokers);
+        Collections.rotate(turns, round);
+        return turns;
     }
 
     private void latency(String name, List<Contender> contenders) throws Exception {
@@ -371,7 +378,7 @@ public final class Bench {
             return;
         }
         for (int round = -warmUps; round < rounds; round++) {
-            for (var product : inTurn(List.of(baseline, Product.BARNABAS), round)) {
+            for (var product : inTurn(products(), round)) {
                 measurement.run(
                         product,
                         home.resolve(name + "-" + product + "-" + round),

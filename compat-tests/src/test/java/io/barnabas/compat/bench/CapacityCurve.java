@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -53,12 +52,11 @@ final class CapacityCurve {
             System.out.println("The brokers get the cores " + cores.ofBrokers() + ", the clients " + cores.ofClients());
             ReservedCores.pin(ProcessHandle.current().pid(), cores.ofClients());
             for (int round = 0; round < rounds; round++) {
-                for (var shop : shops) {
+                for (var shop : Bench.inTurn(shops, round)) {
                     ReservedCores.pin(shop.contender(), cores.ofBrokers());
                     takeTurn(shop);
                     putAside(shop);
                 }
-                Collections.rotate(shops, 1);
             }
         } finally {
             shops.forEach(SecuredShop::close);
