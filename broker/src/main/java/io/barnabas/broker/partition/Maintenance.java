@@ -21,6 +21,9 @@ public final class Maintenance implements AutoCloseable {
     private final Partitions partitions;
     private final Timer timer;
     private final Threads.Pool thread;
+    /** One for each log directory, so that a stalled disk holds up nothing else. */
+    private final Threads.Pool writebackThreads;
+
     private boolean closed;
 
     public Maintenance(LogStore logs, Partitions partitions, Periods periods, Timer timer, Threads threads) {
@@ -28,11 +31,17 @@ public final class Maintenance implements AutoCloseable {
         this.partitions = partitions;
         this.timer = timer;
         this.thread = threads.pool("maintenance", 1);
+        this.writebackThreads = threads.pool("writeback", logs.directories().size());
+        var writebacks = logs.directories().stream()
+                .map(directory ->
+                        new SteadyWriteback(directory.awaitingWriteback(), task -> post(writebackThreads, task), timer))
+                .toList();
         every(periods.flushCheckMs(), periods.flushCheckMs(), logs::flushDue);
         every(
                 CHECK_MS,
                 CHECK_MS,
                 logs::checkSpace,
+                () -> writebacks.forEach(SteadyWriteback::ensureRunning),
                 partitions::createMissing,
                 this::applyLocalRetention,
                 logs::deleteDue,
@@ -66,7 +75,7 @@ public final class Maintenance implements AutoCloseable {
     private void every(long initialDelayMs, long periodMs, Runnable... tasks) {
         timer.schedule(
                 initialDelayMs,
-                () -> post(() -> {
+                () -> post(thread, () -> {
                     for (var task : tasks) {
                         try {
                             task.run();
@@ -78,9 +87,9 @@ public final class Maintenance implements AutoCloseable {
                 }));
     }
 
-    private synchronized void post(Runnable task) {
+    private synchronized void post(Threads.Pool pool, Runnable task) {
         if (!closed) {
-            thread.execute(task);
+            pool.execute(task);
         }
     }
 
@@ -157,6 +166,7 @@ public final class Maintenance implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
+        writebackThreads.close();
         thread.close();
     }
 }

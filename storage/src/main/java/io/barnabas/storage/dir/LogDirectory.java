@@ -3,8 +3,10 @@ package io.barnabas.storage.dir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -44,6 +46,7 @@ public final class LogDirectory {
     private final Reserve reserve = new Reserve(this);
     private final DirectoryEntries entries = new DirectoryEntries(this);
     private final Set<TopicPartition> awaitingFlush = ConcurrentHashMap.newKeySet();
+    private final Queue<Runnable> awaitingWriteback = new ConcurrentLinkedQueue<>();
     private final FlushTimes flushTimes;
     private final DirectReadBlocks directReadBlocks;
     private final Object marker = new Object();
@@ -72,6 +75,11 @@ public final class LogDirectory {
     /** The partitions that the periodic flush must look at, so that idle ones cost it nothing. */
     public Set<TopicPartition> awaitingFlush() {
         return awaitingFlush;
+    }
+
+    /** Each task writes dirty pages of one log to the disk, and may wait for it. Nothing depends on their being run. */
+    public Queue<Runnable> awaitingWriteback() {
+        return awaitingWriteback;
     }
 
     public DirectReadBlocks directReadBlocks() {

@@ -49,7 +49,7 @@ public final class DirectFile implements Closeable {
     /** Opens a file again. Returns empty if that is not supported, or if the file was renamed meanwhile. */
     public static Optional<DirectFile> of(LeasedFile file, Disk disk) throws IOException {
         var path = file.path();
-        var opened = PageCacheResidency.isAvailable() ? disk.openDirect(path) : Optional.<FileChannel>empty();
+        var opened = MappedRanges.isAvailable() ? disk.openDirect(path) : Optional.<FileChannel>empty();
         if (opened.isPresent() && !hasPath(file, path)) {
             opened.get().close();
             return Optional.empty();
@@ -67,7 +67,7 @@ public final class DirectFile implements Closeable {
     /** Whether the page cache has all these bytes, as far as the file reaches. */
     public boolean isCached(long position, long bytes) throws IOException {
         long existing = Math.min(bytes, channel.size() - position);
-        return existing > 0 && PageCacheResidency.isCached(channel, position, existing);
+        return existing > 0 && MappedRanges.isCached(channel, position, existing);
     }
 
     /**

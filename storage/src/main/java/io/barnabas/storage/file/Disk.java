@@ -99,6 +99,17 @@ public interface Disk {
         }
     }
 
+    /**
+     * Writes the dirty pages of a range to the disk, where the platform can. It promises no durability. Precondition: nobody
+     * truncates the file meanwhile.
+     *
+     * @throws ForceFailedException if pages of the file may be lost; other exceptions mean that nothing was tried
+     */
+    void writeBack(FileChannel file, long position, long bytes) throws IOException;
+
+    /** How much a file must grow until {@link #writeBack} is worth its cost. */
+    int writebackStepBytes();
+
     /** Makes creates, renames and deletes in this directory survive a power loss. */
     void forceDirectory(Path directory) throws IOException;
 

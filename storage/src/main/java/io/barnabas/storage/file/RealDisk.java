@@ -26,6 +26,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 /** The machine's own file system. Immutable. */
 public final class RealDisk implements Disk {
+    private static final int WRITEBACK_STEP_BYTES = 1 << 20;
+    /** Other systems need not write pages for a mapping that has not changed them. */
+    private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
+
     private final boolean isForReading;
 
     public RealDisk() {
@@ -148,6 +152,18 @@ public final class RealDisk implements Disk {
     @Override
     public boolean delete(Path path) throws IOException {
         return Files.deleteIfExists(path);
+    }
+
+    @Override
+    public void writeBack(FileChannel file, long position, long bytes) throws IOException {
+        if (IS_LINUX && MappedRanges.isAvailable()) {
+            MappedRanges.writeBack(file, position, bytes);
+        }
+    }
+
+    @Override
+    public int writebackStepBytes() {
+        return WRITEBACK_STEP_BYTES;
     }
 
     @Override

@@ -80,6 +80,16 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public void writeBack(FileChannel file, long position, long bytes) throws IOException {
+        disk.writeBack(file, position, bytes);
+    }
+
+    @Override
+    public int writebackStepBytes() {
+        return disk.writebackStepBytes();
+    }
+
+    @Override
     public void forceDirectory(Path directory) throws IOException {
         open(() -> {
             disk.forceDirectory(directory);

@@ -175,6 +175,10 @@ final class Flusher {
         gone = true;
     }
 
+    synchronized boolean hasLeft() {
+        return gone;
+    }
+
     /**
      * Lowers the recovery point for a truncation. The caller holds this object's monitor until the published view shows
      * the truncation.

@@ -22,6 +22,8 @@ final class StagedTail {
      * that may not be durable.
      */
     private long unflushedMessages;
+    /** Null until it is needed, so that quiet logs save the memory. */
+    private LogWriteback writeback;
 
     StagedTail(LogState log, Truncation truncation) {
         this.log = log;
@@ -107,6 +109,7 @@ final class StagedTail {
             release();
         }
         log.ensureUsable();
+        int sizeBefore = log.chain.active().sizeBytes();
         try {
             log.topicId.ensureWritten();
             log.chain.write();
@@ -116,6 +119,16 @@ final class StagedTail {
         release();
         unflushedMessages += log.appender.takeWritten();
         log.publish();
+        scheduleWriteback(sizeBefore);
+    }
+
+    private void scheduleWriteback(int sizeBefore) {
+        if (LogWriteback.wholeSteps(log, log.chain.active().sizeBytes()) > sizeBefore) {
+            if (writeback == null) {
+                writeback = new LogWriteback(log, sizeBefore);
+            }
+            writeback.schedule();
+        }
     }
 
     /**

@@ -99,6 +99,10 @@ final class SimulatedChannel extends FileChannel {
         return this;
     }
 
+    Path path() {
+        return path;
+    }
+
     @Override
     public void force(boolean metaData) throws IOException {
         disk.check("force", path);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
@@ -70,6 +71,7 @@ public final class SimulatedDisk implements Disk {
     private final DirectoryNode root;
     private final Set<Path> locks = new HashSet<>();
     private volatile BiPredicate<String, Path> failing = (operation, path) -> false;
+    private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
     private volatile boolean crashed;
     private volatile long usableBytes = Long.MAX_VALUE;
     private volatile long totalBytes = 1L << 40;
@@ -233,6 +235,26 @@ public final class SimulatedDisk implements Disk {
                         file.endsWith(CleanShutdown.FILE) ? 1 : 0,
                         found.file().size()))
                 : Optional.empty();
+    }
+
+    public void whenWrittenBack(BiConsumer<Long, Long> fromAndTo) {
+        writtenBack = fromAndTo;
+    }
+
+    /** Fails like an fsync, but makes nothing durable. */
+    @Override
+    public void writeBack(FileChannel file, long position, long bytes) throws IOException {
+        check("force", ((SimulatedChannel) file).path());
+        if (position + bytes > file.size()) {
+            throw new AssertionError("A mapping of this range would extend the file");
+        }
+        writtenBack.accept(position, position + bytes);
+    }
+
+    /** So small that the segments of simulations reach it. */
+    @Override
+    public int writebackStepBytes() {
+        return 512;
     }
 
     @Override
