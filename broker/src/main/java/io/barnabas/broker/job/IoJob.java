@@ -2,6 +2,9 @@ package io.barnabas.broker.job;
 
 /** Work that is cheapest on the I/O thread that caused it, but that may take long or wait for a disk. */
 public interface IoJob extends Runnable {
+    /** Up to this length, a hand-off to another thread would cost a large share of the job itself. */
+    long SHORT_NANOS = 100_000;
+
     /** How long {@link #run} will probably take. */
     long expectedNanos();
 

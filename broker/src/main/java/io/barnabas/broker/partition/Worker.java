@@ -26,8 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class Worker implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final Task RUNNING = new Task(() -> {});
-    /** A drain counts at most this long, so that one pause of the collector is soon forgotten. */
-    private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long NO_DRAIN = Long.MIN_VALUE;
@@ -45,8 +43,8 @@ public final class Worker implements Executor {
 
     private volatile LogDirThreads lane;
     private volatile Thread owner;
-    /** A moving average of the drains, without their wait for the journal. */
-    private long expectedNanos;
+    /** Without the wait for the journal. */
+    private final DrainEstimate estimate = new DrainEstimate();
 
     /** When the current drain began to run, or to wait for a thread of the lane. */
     private volatile long beganNanos = NO_DRAIN;
@@ -127,8 +125,7 @@ public final class Worker implements Executor {
         for (int i = 0; i < touched.size(); i++) {
             awaitsJournal |= write(touched.get(i));
         }
-        long tookNanos = workers.nanoTime() - beganNanos;
-        expectedNanos = (expectedNanos + Math.min(tookNanos, LONGEST_NANOS)) / 2;
+        estimate.add(workers.nanoTime() - beganNanos);
         if (awaitsJournal) {
             owner = null;
             lane.journal(this);
@@ -227,7 +224,7 @@ public final class Worker implements Executor {
     private final class Drain implements IoJob {
         @Override
         public long expectedNanos() {
-            return lane.isSlow() ? Long.MAX_VALUE : expectedNanos;
+            return lane.isSlow() ? Long.MAX_VALUE : estimate.nanos();
         }
 
         @Override

@@ -4,7 +4,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.job.IoJob;
 import io.netty.channel.IoEventLoopGroup;
@@ -22,8 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class IoLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(IoLoop.class);
-    /** For the jobs of one turn. Two thread switches cost a few percent of it. */
-    private static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoopBaton baton = new EventLoopBaton();
     private final StallWatch watch;
@@ -79,7 +76,7 @@ public final class IoLoop extends SingleThreadIoEventLoop {
     private void runJobs() {
         long nowNanos = System.nanoTime();
         for (var job = jobs.poll(); job != null; job = jobs.poll()) {
-            if (job.expectedNanos() > BUDGET_NANOS - spentNanos) {
+            if (!TurnBudget.allows(job.expectedNanos(), spentNanos)) {
                 job.runElsewhere();
                 continue;
             }
@@ -135,7 +132,7 @@ public final class IoLoop extends SingleThreadIoEventLoop {
     private void turn() {
         sendJobsElsewhere();
         runIo();
-        runAllTasks(BUDGET_NANOS);
+        runAllTasks(TurnBudget.NANOS);
     }
 
     private void sendJobsElsewhere() {
