@@ -160,7 +160,7 @@ public final class Maintenance implements AutoCloseable {
         }
     }
 
-    /** Returns when the running task has ended, or after 30 s. */
+    /** Returns when the running tasks have ended, or after a minute. */
     @Override
     public void close() throws InterruptedException {
         synchronized (this) {

@@ -27,7 +27,16 @@ final class SteadyWriteback {
     /** It then runs until no log is due, so that an idle broker has no timer for it. */
     void ensureRunning() {
         if (!due.isEmpty() && isRunning.compareAndSet(false, true)) {
+            postStep();
+        }
+    }
+
+    private void postStep() {
+        try {
             thread.execute(this::step);
+        } catch (RuntimeException | Error noThread) {
+            isRunning.set(false);
+            throw noThread;
         }
     }
 
@@ -40,7 +49,7 @@ final class SteadyWriteback {
         try {
             next.run();
         } finally {
-            timer.schedule(PAUSE_MS, () -> thread.execute(this::step));
+            timer.schedule(PAUSE_MS, this::postStep);
         }
     }
 }

@@ -4,6 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +42,23 @@ class SteadyWritebackTest {
 
         becomesDue("c");
         assertEquals(List.of("a", "b", "c"), written);
+    }
+
+    @Test
+    void beginsAgainIfNoThreadCouldBeStarted() {
+        var attempts = new AtomicInteger();
+        Executor failsOnce = task -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new RejectedExecutionException();
+            }
+            task.run();
+        };
+        var starved = new SteadyWriteback(due, failsOnce, (delayMs, task) -> () -> false);
+        due.add(() -> written.add("a"));
+
+        assertThrows(RejectedExecutionException.class, starved::ensureRunning);
+        starved.ensureRunning();
+        assertEquals(List.of("a"), written);
     }
 
     @Test

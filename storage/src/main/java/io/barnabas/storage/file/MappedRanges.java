@@ -23,7 +23,7 @@ final class MappedRanges {
     private MappedRanges() {}
 
     private interface RangeMapper {
-        boolean whileMapped(FileChannel file, long position, long bytes, Predicate<MappedByteBuffer> call)
+        boolean whileMapped(FileChannel file, MapMode mode, long position, long bytes, Predicate<MappedByteBuffer> call)
                 throws IOException, ReflectiveOperationException;
     }
 
@@ -36,7 +36,7 @@ final class MappedRanges {
      * Mapping could otherwise extend the file.
      */
     static boolean isCached(FileChannel file, long position, long bytes) throws IOException {
-        return whileMapped(file, position, bytes, MappedByteBuffer::isLoaded);
+        return whileMapped(file, MapMode.READ_ONLY, position, bytes, MappedByteBuffer::isLoaded);
     }
 
     /** See {@link Disk#writeBack} (msync). Precondition: {@link #isAvailable}. */
@@ -45,7 +45,7 @@ final class MappedRanges {
             throw new IOException("The file ends before the range, and mapping would extend it");
         }
         try {
-            var unused = whileMapped(file, position, bytes, mapped -> {
+            var unused = whileMapped(file, MapMode.READ_WRITE, position, bytes, mapped -> {
                 mapped.force();
                 return true;
             });
@@ -54,10 +54,11 @@ final class MappedRanges {
         }
     }
 
-    private static boolean whileMapped(FileChannel file, long position, long bytes, Predicate<MappedByteBuffer> call)
+    private static boolean whileMapped(
+            FileChannel file, MapMode mode, long position, long bytes, Predicate<MappedByteBuffer> call)
             throws IOException {
         try {
-            return MAPPER.orElseThrow().whileMapped(file, position, bytes, call);
+            return MAPPER.orElseThrow().whileMapped(file, mode, position, bytes, call);
         } catch (InvocationTargetException e) {
             throw new IOException(e.getCause());
         } catch (ReflectiveOperationException e) {
@@ -79,8 +80,8 @@ final class MappedRanges {
         instance.setAccessible(true);
         var unsafe = instance.get(null);
         var unmap = type.getMethod("invokeCleaner", ByteBuffer.class);
-        return (file, position, bytes, call) -> {
-            var mapped = file.map(MapMode.READ_ONLY, position, bytes);
+        return (file, mode, position, bytes, call) -> {
+            var mapped = file.map(mode, position, bytes);
             try {
                 return call.test(mapped);
             } finally {
@@ -95,10 +96,10 @@ final class MappedRanges {
         var close = type.getMethod("close");
         var map = FileChannel.class.getMethod("map", MapMode.class, long.class, long.class, type);
         var asBuffer = map.getReturnType().getMethod("asByteBuffer");
-        return (file, position, bytes, call) -> {
+        return (file, mode, position, bytes, call) -> {
             var arena = open.invoke(null);
             try {
-                var segment = map.invoke(file, MapMode.READ_ONLY, position, bytes, arena);
+                var segment = map.invoke(file, mode, position, bytes, arena);
                 return call.test((MappedByteBuffer) asBuffer.invoke(segment));
             } finally {
                 close.invoke(arena);

@@ -13,6 +13,7 @@ import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.LoadedLog;
 import io.barnabas.storage.recovery.LogSummary;
 import io.barnabas.storage.recovery.ProducerRebuild;
+import io.barnabas.storage.segment.Segment;
 
 /**
  * The state of a log, shared by the classes that change it: {@link PartitionLog}, {@link Truncation}, {@link Trimming},
@@ -96,7 +97,8 @@ final class LogState {
         this.context = context;
         this.topicId = topicId;
         this.config = config;
-        this.chain = new SegmentChain(context, loaded.segments(), loaded.nextOffset(), this::mayHaveGaps);
+        this.chain = new SegmentChain(
+                context, loaded.segments(), loaded.nextOffset(), this::mayHaveGaps, this::forceBatches);
         this.producers = loaded.producers();
         producers.belongTo(this);
         this.epochs = loaded.epochs();
@@ -118,6 +120,14 @@ final class LogState {
                 nowMs);
         this.recoveryCheckpoint = new RecoveryCheckpoint(flusher, loaded.recoveryPoint());
         publish();
+    }
+
+    /** Linux reports lost pages only once, so this must not run beside a flush or a writeback that gets the error. */
+    private void forceBatches(Segment segment) throws IOException {
+        synchronized (flusher) {
+            context.directory().ensureOnline();
+            segment.force(false);
+        }
     }
 
     private boolean mayHaveGaps() {

@@ -22,12 +22,14 @@ final class LogWriteback implements Runnable {
 
     // Guarded by the log's flusher.
     private long baseOffset;
+    private int truncations;
     private int position;
 
     /** @param position in the active segment, where this process has begun to write */
     LogWriteback(LogState log, int position) {
         this.log = log;
         this.baseOffset = log.view.active().baseOffset();
+        this.truncations = log.truncations;
         this.position = wholeSteps(log, position);
     }
 
@@ -55,7 +57,9 @@ final class LogWriteback implements Runnable {
             }
             var view = log.view;
             int end = wholeSteps(log, view.sizeBytes(view.segmentCount() - 1));
-            int from = view.active().baseOffset() == baseOffset ? Math.min(position, end) : 0;
+            boolean hasOnlyGrown = view.active().baseOffset() == baseOffset && log.truncations == truncations;
+            int from = hasOnlyGrown ? Math.min(position, end) : 0;
+            truncations = log.truncations;
             baseOffset = view.active().baseOffset();
             position =
                     from + Math.min(end - from, MAX_STEPS * log.context.disk().writebackStepBytes());

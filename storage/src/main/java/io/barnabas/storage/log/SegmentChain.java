@@ -29,10 +29,21 @@ final class SegmentChain {
     private long writtenEnd;
 
     private final BooleanSupplier mayHaveGaps;
+    private final SegmentForce force;
     private boolean mustForceRolled;
 
+    interface SegmentForce {
+        void batchesOf(Segment segment) throws IOException;
+    }
+
     /** @param mayHaveGaps whether the log is or was compacted */
-    SegmentChain(LogContext context, List<Segment> segments, long nextOffset, BooleanSupplier mayHaveGaps) {
+    SegmentChain(
+            LogContext context,
+            List<Segment> segments,
+            long nextOffset,
+            BooleanSupplier mayHaveGaps,
+            SegmentForce force) {
+        this.force = force;
         this.mayHaveGaps = mayHaveGaps;
         this.context = context;
         this.segments = segments.toArray(Segment[]::new);
@@ -127,7 +138,7 @@ final class SegmentChain {
      */
     void forceRolled() throws IOException {
         if (mustForceRolled && segments.length > 1) {
-            segments[segments.length - 2].force(false);
+            force.batchesOf(segments[segments.length - 2]);
             context.disk().forceDirectory(context.path());
         }
         mustForceRolled = false;

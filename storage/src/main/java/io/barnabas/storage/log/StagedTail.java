@@ -123,7 +123,9 @@ final class StagedTail {
     }
 
     private void scheduleWriteback(int sizeBefore) {
-        if (LogWriteback.wholeSteps(log, log.chain.active().sizeBytes()) > sizeBefore) {
+        // Where every acknowledgement waits for an fsync, a writeback would compete with it.
+        boolean forcesEachWrite = log.config.durability() == Durability.FSYNC || log.config.flushMessages() == 1;
+        if (!forcesEachWrite && LogWriteback.wholeSteps(log, log.chain.active().sizeBytes()) > sizeBefore) {
             if (writeback == null) {
                 writeback = new LogWriteback(log, sizeBefore);
             }

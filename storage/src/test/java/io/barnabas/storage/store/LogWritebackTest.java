@@ -3,6 +3,8 @@ package io.barnabas.storage.store;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.file.StorageException;
@@ -10,12 +12,14 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** A range such as "0-2" counts in steps of the disk. */
@@ -39,8 +43,12 @@ class LogWritebackTest {
 
     private void growBeyond(int steps) throws StorageException {
         while (log.view().active().sizeBytes() <= steps * step) {
-            StoredLogs.append(log, Batches.of(Batches.record(NOW, "k", "v")), 0, AppendOrigin.CLIENT, NOW);
+            append();
         }
+    }
+
+    private void append() throws StorageException {
+        StoredLogs.append(log, Batches.of(Batches.record(NOW, "k", "v")), 0, AppendOrigin.CLIENT, NOW);
     }
 
     private List<String> writeBack() {
@@ -87,7 +95,6 @@ class LogWritebackTest {
         assertEquals(List.of("0-3"), writeBack());
         growBeyond(5);
         log.truncateTo(1, NOW);
-        assertEquals(List.of(), writeBack());
         growBeyond(2);
         assertEquals(List.of("0-2"), writeBack());
     }
@@ -110,6 +117,38 @@ class LogWritebackTest {
         log = move.swap(NOW);
         growBeyond(1);
         assertEquals(List.of("0-1"), writeBack());
+    }
+
+    @Test
+    void sparesALogThatIsForcedAnyway() throws StorageException {
+        log.reconfigure(LogConfig.builder().flushMessages(1).build());
+        growBeyond(3);
+        assertEquals(List.of(), writeBack());
+    }
+
+    @Test
+    void theRollOfACompactedLogLearnsOfAFailureBesideIt() throws StorageException {
+        log.reconfigure(LogConfig.builder().compact(true).build());
+        growBeyond(1);
+        log.reconfigure(LogConfig.builder().compact(true).segmentBytes(step).build());
+        var roll = new FutureTask<>(() -> {
+            append();
+            return null;
+        });
+        var owner = new Thread(roll);
+        disk.failWhen((operation, path) -> {
+            boolean isWriteback = operation.equals("force") && owner.getState() == Thread.State.NEW;
+            if (isWriteback) {
+                owner.start();
+                Wait.until(() -> roll.isDone() || owner.getState() == Thread.State.BLOCKED);
+            }
+            return isWriteback;
+        });
+
+        assertEquals(List.of(), writeBack());
+        assertInstanceOf(
+                StorageException.class,
+                assertThrows(ExecutionException.class, roll::get).getCause());
     }
 
     @Test
