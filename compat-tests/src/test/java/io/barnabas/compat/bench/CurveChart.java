@@ -107,6 +107,10 @@ final class CurveChart {
         var parts = new ArrayList<String>();
         var points = new ArrayList<String>();
         delays.getOrDefault(product, Collections.emptySortedMap()).forEach((rate, rounds) -> {
+            if (rounds.size() < highest.get(product).size()) {
+                // Its worst rounds are missing, because it fell behind in them.
+                return;
+            }
             long at = x.pixel(rate);
             long median = y.pixel(Figures.median(rounds));
             points.add(at + "," + median);

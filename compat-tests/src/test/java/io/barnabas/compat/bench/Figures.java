@@ -110,12 +110,12 @@ final class Figures {
         return String.format(Locale.ROOT, "%-76s %11s %11.3f %6s %14s%n", figure, "", median(ours), "", range);
     }
 
-    /** The lowest and the highest ratio of one round. */
+    /** The lowest and the highest ratio of one round. If one side lacks a round, the pairs are not known. */
     private static String spread(List<Double> other, List<Double> ours) {
         var ratios = IntStream.range(0, Math.min(other.size(), ours.size()))
                 .mapToDouble(round -> ours.get(round) / other.get(round))
                 .summaryStatistics();
-        return ratios.getCount() < 2
+        return ratios.getCount() < 2 || other.size() != ours.size()
                 ? ""
                 : String.format(Locale.ROOT, "%.2f to %.2f", ratios.getMin(), ratios.getMax());
     }
