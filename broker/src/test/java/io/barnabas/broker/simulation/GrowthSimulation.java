@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a cluster costs as it grows: creating topics, idling, writing, a broker that dies, and a rolling restart. The page
- * docs/reference/performance.md has the figures, and the command that measures them again.
+ * What a cluster costs as it grows: creating topics, idling, writing, a broker that dies, and a rolling restart.
+ * {@code bin/bench growth} prints the figures.
  */
 class GrowthSimulation {
     private static final int PARTITIONS_PER_TOPIC = 100;
