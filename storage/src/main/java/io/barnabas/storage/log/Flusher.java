@@ -69,7 +69,9 @@ final class Flusher {
         long forced = indexesForcedUpTo;
         long activeBase = view.active().baseOffset();
         if (activeBase > forced) {
-            return Math.min(durable, view.segment(view.segmentOf(forced)).baseOffset());
+            return Math.min(
+                    Math.min(durable, forced),
+                    view.segment(view.segmentOf(forced)).baseOffset());
         }
         return durable > activeBase ? durable - 1 : durable;
     }
@@ -134,15 +136,17 @@ final class Flusher {
             throw mayWait ? directory.failUnlessFull(what, e) : directory.failUnlessOutOfDescriptors(what, e);
         }
         try {
-            boolean newFiles = newId;
+            // Rolled segments may have been deleted or compacted before their flush. A power loss must not bring them
+            // back below the recovery point, where the next start would trust them.
+            boolean newNames = newId || hasUnflushedRolled(view);
             int last = view.segmentCount() - 1;
             for (int i = view.segmentOf(Math.min(recoveryPoint, indexesForcedUpTo)); i <= last; i++) {
                 if (view.sizeBytes(i) > 0 && view.segment(i).baseOffset() < upTo) {
-                    newFiles |= view.segment(i).baseOffset() >= recoveryPoint;
+                    newNames |= view.segment(i).baseOffset() >= recoveryPoint;
                     view.segment(i).force(i < last);
                 }
             }
-            if (newFiles && !namesForced && !lastNamesForced) {
+            if (newNames && !namesForced && !lastNamesForced) {
                 directory.disk().forceDirectory(path);
             }
             if (newId) {

@@ -2,6 +2,7 @@ package io.barnabas.storage.log;
 
 import java.io.IOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -33,7 +34,11 @@ final class LogState {
     volatile LogConfig config;
     volatile LogView view;
     /** One object, because the flush check would otherwise allocate one for each log every second. */
-    final Supplier<LogView> currentView = () -> view;
+    final Supplier<LogView> viewForFlush = () -> {
+        synchronized (this) {
+            return view;
+        }
+    };
     /** Offset below which the log was compacted; −1 if it never was. */
     volatile long cleanedOffset;
     /**
@@ -162,6 +167,15 @@ final class LogState {
         scheduleFlush();
     }
 
+    /**
+     * Publishes the view without some segments, and then renames their files. No flush gets this view in between, because
+     * it must make the new names durable.
+     */
+    synchronized void publishWithout(List<Segment> removed, long deleteMs) throws IOException {
+        publish();
+        chain.retire(removed, deleteMs);
+    }
+
     /** See {@link PartitionLog#scheduleFlush}. */
     void scheduleFlush() {
         var now = view;
@@ -173,7 +187,7 @@ final class LogState {
 
     /** Makes the published records durable. Thread-safe. */
     void flush(long nowMs) throws StorageException {
-        flusher.flush(() -> view, nowMs);
+        flusher.flush(viewForFlush, nowMs);
     }
 
     /** Rebuilds the producer state for the new log end after a truncation. */

@@ -490,12 +490,12 @@ public final class PartitionLog {
      * then be repeated later.
      */
     public void flushUnlessFull(long nowMs) throws StorageException {
-        state.flusher.flushUnlessFull(state.currentView, nowMs);
+        state.flusher.flushUnlessFull(state.viewForFlush, nowMs);
     }
 
     /** Makes rolled segments and their indexes durable, if there is space. Thread-safe; may wait for the disk. */
     public void flushRolled(long nowMs) throws StorageException {
-        state.flusher.flushRolled(state.currentView, nowMs);
+        state.flusher.flushRolled(state.viewForFlush, nowMs);
     }
 
     /** Joins {@link LogDirectory#awaitingFlush} if rolled segments or {@code flush.ms} need a flush. Thread-safe. */
@@ -516,7 +516,7 @@ public final class PartitionLog {
 
     /** The offset to write to the recovery point checkpoint. Thread-safe. */
     public long recoveryCheckpoint() {
-        return state.recoveryCheckpoint.begin(state.currentView);
+        return state.recoveryCheckpoint.begin(this::view);
     }
 
     /** Called after the recovery point checkpoint was written with this offset. */

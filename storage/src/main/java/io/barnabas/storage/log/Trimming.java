@@ -79,8 +79,7 @@ final class Trimming {
             var old = chain.removeOldest(count);
 
             startAt(Math.max(log.localStartOffset, chain.firstOffset()));
-            log.publish();
-            chain.retire(old, deleteMs);
+            log.publishWithout(old, deleteMs);
             // Last, so that a crash leaves no segment of a tiered log without the producers before it.
             var retired = new ArrayList<Path>();
             for (var segment : old) {
