@@ -56,7 +56,7 @@ class ShutdownSummaryTest {
         callsOfLog.clear();
         var disk = (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (self, method, arguments) -> {
-                    var path = (Path) arguments[0];
+                    var path = arguments == null ? directory : (Path) arguments[0];
                     if (directory.resolve("topic-0").equals(path.getParent())) {
                         callsOfLog.add(method.getName());
                     }
