@@ -3,6 +3,7 @@ package io.barnabas.broker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.testing.RawClient;
@@ -39,7 +40,10 @@ class LargeMembersIT {
     @Tag("slow")
     void membersDoNotFillTheHeap() throws Exception {
         long enough = Runtime.getRuntime().maxMemory() / TOPICS_BYTES;
-        try (var broker = TestBroker.start(logDir);
+        // On a busy machine, the first members would expire and make room.
+        var longSessions = Map.of(
+                "group.consumer.session.timeout.ms", "1000000", "group.consumer.max.session.timeout.ms", "1000000");
+        try (var broker = TestBroker.start(logDir, longSessions);
                 var client = new RawClient(broker.port())) {
             awaitCoordinator(client);
             int joined = 0;
