@@ -24,7 +24,7 @@ final class SteadyWriteback {
         this.timer = timer;
     }
 
-    /** It then runs until no log is due, so that an idle broker has no timer for it. */
+    /** Starts the writeback if a log is due. It stops when none is, so an idle broker needs no timer. */
     void ensureRunning() {
         if (!due.isEmpty() && isRunning.compareAndSet(false, true)) {
             postStep();

@@ -27,7 +27,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 /** The machine's own file system. Immutable. */
 public final class RealDisk implements Disk {
     private static final int WRITEBACK_STEP_BYTES = 1 << 20;
-    /** Other systems need not write pages for a mapping that has not changed them. */
+    /** On Linux, msync also writes the pages that pwrite has made dirty. Other systems may not. */
     private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
     private final boolean isForReading;

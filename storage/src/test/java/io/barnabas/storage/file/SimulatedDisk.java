@@ -251,7 +251,7 @@ public final class SimulatedDisk implements Disk {
         writtenBack.accept(position, position + bytes);
     }
 
-    /** So small that the segments of simulations reach it. */
+    /** A small step, so that the tiny segments of simulations are written back too. */
     @Override
     public int writebackStepBytes() {
         return 512;
