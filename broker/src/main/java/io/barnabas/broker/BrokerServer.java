@@ -10,7 +10,7 @@ import io.barnabas.broker.admin.ElectionMetrics;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.balance.DiskReporter;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;

@@ -15,7 +15,7 @@ import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.admin.QuorumProgress;
 import io.barnabas.broker.admin.RaftTraffic;
 import io.barnabas.broker.balance.ReplicaMover;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ActiveControllerChannel;

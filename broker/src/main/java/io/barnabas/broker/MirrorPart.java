@@ -3,7 +3,7 @@ package io.barnabas.broker;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.handler.cluster.DescribeMirrorHandler;
 import io.barnabas.broker.mirror.MirrorContext;
 import io.barnabas.broker.mirror.MirrorManager;

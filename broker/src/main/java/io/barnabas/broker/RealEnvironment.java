@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 import io.barnabas.broker.admin.IdleThreads;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.ThreadCounts;

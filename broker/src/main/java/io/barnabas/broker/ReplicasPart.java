@@ -9,7 +9,7 @@ import io.barnabas.broker.admin.ExporterFamilies;
 import io.barnabas.broker.admin.LogMetrics;
 import io.barnabas.broker.admin.ReplicaMoveSeries;
 import io.barnabas.broker.admin.ReplicationMetrics;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;

@@ -2,7 +2,7 @@ package io.barnabas.broker;
 
 import java.util.List;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.transaction.TransactionHandlers;

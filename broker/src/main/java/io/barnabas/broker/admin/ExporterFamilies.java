@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.telemetry.Family;
 import io.barnabas.metadata.image.BrokerImage;

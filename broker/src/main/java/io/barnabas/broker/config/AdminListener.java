@@ -2,7 +2,7 @@ package io.barnabas.broker.config;
 
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 
 /** One entry of admin.listeners: {@code host:port}, which may begin with {@code http://} or {@code https://}. */
 public record AdminListener(HostPort address, boolean usesTls) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.plugin.PluginLoader;
 import io.barnabas.protocol.acl.AclRules;

@@ -3,7 +3,7 @@ package io.barnabas.broker.config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 
 /**
  * One entry of listeners or advertised.listeners.

@@ -1,6 +1,6 @@
 package io.barnabas.broker.config;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 
 /** One entry of controller.quorum.voters: {@code id@host:port}. */
 public record QuorumVoter(int id, String host, int port) {

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.barnabas.broker.client.RebalanceTables;
+import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.groups.RebalanceEntry;
 import io.barnabas.broker.telemetry.AdminEndpoint;

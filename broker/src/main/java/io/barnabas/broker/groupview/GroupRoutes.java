@@ -4,7 +4,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.client.RebalanceTables;
+import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.broker.telemetry.AdminEndpoint.Pages.Answer;
 
 /** Reads the URLs of the text pages about groups. */

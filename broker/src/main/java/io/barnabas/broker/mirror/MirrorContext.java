@@ -3,7 +3,7 @@ package io.barnabas.broker.mirror;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.partition.Partitions;

@@ -17,7 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;

@@ -3,7 +3,7 @@ package io.barnabas.broker.peer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 
 /**
  * Opens connections that carry no requests. They only show to both ends that the other process is running. Any thread;

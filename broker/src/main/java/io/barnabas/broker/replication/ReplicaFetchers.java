@@ -15,7 +15,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Leadership;

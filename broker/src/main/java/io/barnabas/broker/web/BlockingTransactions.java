@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.OpenTransactionListing;
-import io.barnabas.broker.client.TransactionAdmin;
-import io.barnabas.broker.client.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.OpenTransactionListing;
+import io.barnabas.broker.client.admin.TransactionAdmin;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.broker.client.doctor.Remedy;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.doctor.Doctor;
 
 /** Runs the checks of {@code barnabas doctor} with the user's permissions. */

@@ -4,7 +4,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.RebalanceTables;
+import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.telemetry.AdminEndpoint.Pages.Answer;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;

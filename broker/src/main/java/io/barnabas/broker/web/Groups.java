@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
-import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PendingOffsets;
-import io.barnabas.broker.client.ShareProgress;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.AnyGroups;
+import io.barnabas.broker.client.admin.GroupOffsets;
+import io.barnabas.broker.client.admin.ShareProgress;
 import io.barnabas.broker.web.BlockingTransactions.Blocker;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.AnyGroupOffsets;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.AnyGroupOffsets;
+import io.barnabas.broker.client.admin.OffsetReset;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ReassignmentAdmin;
+import io.barnabas.broker.client.admin.ReassignmentAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

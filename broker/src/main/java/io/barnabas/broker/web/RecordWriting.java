@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.RecordPartitioner;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.producer.RecordPartitioner;
 import io.barnabas.broker.client.schema.JsonForm;
 import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.client.schema.SchemaException;

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;

@@ -8,7 +8,7 @@ import java.util.Objects;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
 
 /** Creates, changes and deletes the topic that a form names. */
 final class TopicActions {

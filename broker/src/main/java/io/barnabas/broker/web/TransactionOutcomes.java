@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.record.ControlRecordType;
 import io.barnabas.protocol.record.RecordBatch;
 

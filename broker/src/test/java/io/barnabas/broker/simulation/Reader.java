@@ -3,7 +3,7 @@ package io.barnabas.broker.simulation;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.ListOffsetsResponse;

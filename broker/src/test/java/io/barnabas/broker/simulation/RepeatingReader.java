@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.ListOffsetsResponse;

@@ -5,7 +5,7 @@ import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.peer.Lifelines;
 
 /** The connections through which a process detects that others have ended. */

@@ -18,7 +18,7 @@ import io.barnabas.broker.InProcessCompaction;
 import io.barnabas.broker.InProcessController;
 import io.barnabas.broker.InProcessMetrics;
 import io.barnabas.broker.balance.ReplicaMover;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.channel.ActiveControllerChannel;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;

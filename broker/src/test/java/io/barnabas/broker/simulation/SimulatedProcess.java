@@ -15,7 +15,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.BrokerEnvironment;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DeleteRecordsResponse;

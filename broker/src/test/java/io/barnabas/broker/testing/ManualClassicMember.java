@@ -3,7 +3,7 @@ package io.barnabas.broker.testing;
 import java.util.List;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.message.JoinGroupRequest;
 import io.barnabas.protocol.message.JoinGroupResponse;
 import io.barnabas.protocol.message.LeaveGroupRequest;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ShareAcknowledgeRequest;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse;

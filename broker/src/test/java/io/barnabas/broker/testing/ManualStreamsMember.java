@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.message.OffsetCommitRequest;
 import io.barnabas.protocol.message.OffsetCommitResponse;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;

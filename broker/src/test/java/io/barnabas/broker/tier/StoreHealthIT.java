@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.management.ObjectName;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.TieringAdmin;
 import io.barnabas.broker.client.TieringReport;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestBroker;

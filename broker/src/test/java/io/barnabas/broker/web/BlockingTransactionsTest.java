@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.OpenTransactionListing;
-import io.barnabas.broker.client.UnfinishedTransaction;
-import io.barnabas.broker.client.UnfinishedTransaction.State;
+import io.barnabas.broker.client.admin.OpenTransactionListing;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.UnfinishedTransaction.State;
 import io.barnabas.protocol.TopicPartition;
 import org.junit.jupiter.api.Test;
 

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.compat.clients.OtherClient;

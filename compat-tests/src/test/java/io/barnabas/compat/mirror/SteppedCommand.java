@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClusterChannel;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.network.peer.PeerConnections;

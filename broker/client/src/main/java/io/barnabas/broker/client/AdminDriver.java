@@ -15,7 +15,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * Carries out a call about many partitions or groups. It finds the node of each key, asks all nodes at the same time,
  * and asks again about the keys that have a temporary error.
  */
-record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
+public record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
     /** How many requests a node gets at a time, if each names only one key. */
     private static final int PIPELINED = 100;
 
@@ -31,7 +31,7 @@ record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
     }
 
     /** Puts a response into the results. A key that it leaves out counts as not answered. */
-    interface ResponseReader<K, V, R> {
+    public interface ResponseReader<K, V, R> {
         void read(List<K> asked, R response, AdminResults<K, V> results);
     }
 
@@ -42,7 +42,7 @@ record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
      * @param atOnce how many keys one request may name
      * @param retryMs 0 for one attempt
      */
-    <V, R extends ApiMessage> AdminResults<K, V> run(
+    public <V, R extends ApiMessage> AdminResults<K, V> run(
             Collection<K> keys,
             int atOnce,
             long retryMs,

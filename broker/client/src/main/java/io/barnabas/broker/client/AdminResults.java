@@ -12,12 +12,12 @@ import io.barnabas.protocol.ErrorCode;
 
 /** A result or an error for each partition or group of a call. */
 public record AdminResults<K, V>(SortedMap<K, V> found, SortedMap<K, ErrorCode> failed) {
-    AdminResults() {
+    public AdminResults() {
         this(new TreeMap<>(), new TreeMap<>());
     }
 
     /** Takes what a node has answered about one key. */
-    void put(K key, short errorCode, V value) {
+    public void put(K key, short errorCode, V value) {
         if (errorCode == ErrorCode.NONE.code()) {
             found.put(key, value);
             failed.remove(key);

@@ -25,7 +25,7 @@ public enum ClassicAssignor {
      * @param instanceId null unless the member is static
      * @param owned the partitions that it goes on reading during the rebalance
      */
-    record Member(String id, String instanceId, Set<String> topics, Set<TopicPartition> owned) {}
+    public record Member(String id, String instanceId, Set<String> topics, Set<TopicPartition> owned) {}
 
     /** Static members come first, so that they get the same partitions after a restart with a new member id. */
     private static final Comparator<Member> ORDER = Comparator.comparing(
@@ -38,7 +38,7 @@ public enum ClassicAssignor {
         this.protocolName = protocolName;
     }
 
-    String protocolName() {
+    public String protocolName() {
         return protocolName;
     }
 
@@ -47,7 +47,7 @@ public enum ClassicAssignor {
      *
      * @param sizes the number of partitions of each topic
      */
-    Map<String, List<TopicPartition>> assign(Collection<Member> unordered, Map<String, Integer> sizes) {
+    public Map<String, List<TopicPartition>> assign(Collection<Member> unordered, Map<String, Integer> sizes) {
         var members = unordered.stream().sorted(ORDER).toList();
         Map<String, List<TopicPartition>> shares = new HashMap<>();
         members.forEach(member -> shares.put(member.id(), new ArrayList<>()));

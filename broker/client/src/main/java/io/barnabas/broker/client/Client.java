@@ -19,6 +19,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.NodeConnections;
+import io.barnabas.broker.client.connection.WaitDeadline;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -45,7 +50,7 @@ public final class Client implements AutoCloseable {
     /** The time that brokers get to handle a request. */
     public static final int REQUEST_TIMEOUT_MS = 30_000;
     /** A client waits this much longer than the timeout in a request, to get the broker's own answer to it. */
-    static final int RESPONSE_MARGIN_MS = 10_000;
+    public static final int RESPONSE_MARGIN_MS = 10_000;
 
     private static final int METADATA_WITH_RIGHTS = 8;
     private static final byte BROKERS = 1;
@@ -71,7 +76,7 @@ public final class Client implements AutoCloseable {
         }
 
         /** Limits with which a call makes one attempt. */
-        static Limits once(int responseMs) {
+        public static Limits once(int responseMs) {
             return new Limits(0, 0, responseMs, responseMs);
         }
     }
@@ -118,7 +123,7 @@ public final class Client implements AutoCloseable {
         channel = new SocketClusterChannel(network, new NodeConnections(network, bootstrap), patience, this::name);
     }
 
-    /** A client with another network and another time. It serves all but {@link TopicWriter} and {@link PartitionReader}. */
+    /** A client with another network and another time. It serves all but {@code TopicWriter} and {@code PartitionReader}. */
     public Client(ClusterChannel channel, ClientClock clock, Limits limits) {
         platform = ClientPlatform.SYSTEM;
         this.channel = channel;
@@ -284,7 +289,7 @@ public final class Client implements AutoCloseable {
     }
 
     /** Like {@link #askAll}, with several requests in flight to each broker. */
-    List<Map<Integer, ApiMessage>> askRounds(List<? extends Map<Integer, ? extends ApiMessage>> rounds) {
+    public List<Map<Integer, ApiMessage>> askRounds(List<? extends Map<Integer, ? extends ApiMessage>> rounds) {
         if (rounds.stream()
                 .flatMap(round -> round.keySet().stream())
                 .anyMatch(node -> node >= 0 && !channel.knows(node))) {
@@ -295,7 +300,8 @@ public final class Client implements AutoCloseable {
 
     /** Like {@link #askAll}, with a request that is made for each broker. */
     @SuppressWarnings("unchecked")
-    <R extends ApiMessage> SortedMap<Integer, R> askEach(Collection<Integer> brokers, IntFunction<ApiMessage> request) {
+    public <R extends ApiMessage> SortedMap<Integer, R> askEach(
+            Collection<Integer> brokers, IntFunction<ApiMessage> request) {
         Map<Integer, ApiMessage> requests = new TreeMap<>();
         brokers.forEach(id -> requests.put(id, request.apply(id)));
         return new TreeMap<>((Map<Integer, R>) askAll(requests));
@@ -341,7 +347,7 @@ public final class Client implements AutoCloseable {
         return response;
     }
 
-    static MetadataRequest metadataRequest(List<String> topics, boolean create) {
+    public static MetadataRequest metadataRequest(List<String> topics, boolean create) {
         return new MetadataRequest()
                 .allowAutoTopicCreation(create)
                 .topics(
@@ -395,7 +401,7 @@ public final class Client implements AutoCloseable {
         return patience.retrying(() -> channel.versions(nodeId), versions -> false, error -> false);
     }
 
-    ApiVersionsResponse versionsOfAny() {
+    public ApiVersionsResponse versionsOfAny() {
         return retrying(() -> channel.versions(ClusterChannel.ANY_NODE));
     }
 
@@ -405,11 +411,11 @@ public final class Client implements AutoCloseable {
                 .anyMatch(known -> known.apiKey() == api.id() && known.maxVersion() >= version);
     }
 
-    ClientNetwork network() {
+    public ClientNetwork network() {
         return sockets().network();
     }
 
-    NodeConnections nodes() {
+    public NodeConnections nodes() {
         return sockets().nodes();
     }
 
@@ -420,15 +426,15 @@ public final class Client implements AutoCloseable {
         throw new IllegalStateException("This client has no sockets");
     }
 
-    ClientPlatform platform() {
+    public ClientPlatform platform() {
         return platform;
     }
 
-    RetryPolicy patience() {
+    public RetryPolicy patience() {
         return patience;
     }
 
-    int responseMs() {
+    public int responseMs() {
         return patience.limits().responseMs();
     }
 

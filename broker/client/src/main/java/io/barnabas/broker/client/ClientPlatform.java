@@ -11,6 +11,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.LinkSelector;
+import io.barnabas.broker.client.connection.SystemClientClock;
+import io.barnabas.broker.client.connection.TcpLinkSelector;
 import io.barnabas.broker.client.security.ClientSecurity;
 
 /** The network, time, randomness and threads of a command. These are the machine's; a simulation overrides them. */
@@ -37,11 +42,11 @@ public class ClientPlatform {
         return new TcpLinkSelector(clock);
     }
 
-    protected Random random() {
+    public Random random() {
         return ThreadLocalRandom.current();
     }
 
-    protected UUID uniqueId() {
+    public UUID uniqueId() {
         return UUID.randomUUID();
     }
 

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
+import io.barnabas.broker.client.connection.Connection;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiVersionsResponse;

@@ -19,19 +19,19 @@ import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
 
 /** What the members of a classic group send to each other: a version, then a message. Later versions only add fields. */
-final class ConsumerProtocolCodec {
-    static final String TYPE = "consumer";
+public final class ConsumerProtocolCodec {
+    public static final String TYPE = "consumer";
 
     private static final short VERSION = 3;
 
     private ConsumerProtocolCodec() {}
 
-    static byte[] subscription(List<String> topics) {
+    public static byte[] subscription(List<String> topics) {
         return write(new ConsumerProtocolSubscription().topics(topics));
     }
 
     /** Throws ApiException if the subscription is malformed. */
-    static ClassicAssignor.Member member(JoinGroupResponseMember member) {
+    public static ClassicAssignor.Member member(JoinGroupResponseMember member) {
         var subscription = read(member.metadata(), ConsumerProtocolSubscription::read)
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
@@ -45,7 +45,7 @@ final class ConsumerProtocolCodec {
                 member.memberId(), member.groupInstanceId(), Set.copyOf(subscription.topics()), owned);
     }
 
-    static byte[] assignment(List<TopicPartition> partitions) {
+    public static byte[] assignment(List<TopicPartition> partitions) {
         var topics = PartitionRequests.byTopic(
                 partitions,
                 TopicPartition::partition,
@@ -56,7 +56,7 @@ final class ConsumerProtocolCodec {
     }
 
     /** The partitions in an assignment; empty if it is malformed. A member that the leader has left out gets no bytes. */
-    static Optional<List<TopicPartition>> partitions(byte[] assignment) {
+    public static Optional<List<TopicPartition>> partitions(byte[] assignment) {
         if (assignment.length == 0) {
             return Optional.of(List.of());
         }

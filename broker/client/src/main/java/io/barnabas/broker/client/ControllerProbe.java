@@ -3,6 +3,11 @@ package io.barnabas.broker.client;
 import java.util.EnumSet;
 import java.util.Set;
 
+import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.Connection;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.InFlightRequest;
+import io.barnabas.broker.client.connection.WaitDeadline;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeQuorumResponse;

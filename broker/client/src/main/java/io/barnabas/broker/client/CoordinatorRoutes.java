@@ -9,7 +9,7 @@ import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
 
 /** Finds the coordinators of groups, or of transactional ids. */
-final class CoordinatorRoutes implements AdminDriver.KeyRoutes<String> {
+public final class CoordinatorRoutes implements AdminDriver.KeyRoutes<String> {
     static final int GROUPS_AT_ONCE = 200;
 
     private static final byte GROUP = 0;
@@ -28,12 +28,12 @@ final class CoordinatorRoutes implements AdminDriver.KeyRoutes<String> {
         this.keyType = keyType;
     }
 
-    static CoordinatorRoutes ofTransactions(Client client) {
+    public static CoordinatorRoutes ofTransactions(Client client) {
         return new CoordinatorRoutes(client, TRANSACTION);
     }
 
     /** Saves the look-up for a group that a broker has listed. */
-    void learn(String group, int broker) {
+    public void learn(String group, int broker) {
         nodes.put(group, broker);
     }
 

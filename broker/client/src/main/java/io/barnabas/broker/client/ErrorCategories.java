@@ -7,7 +7,7 @@ public final class ErrorCategories {
     private ErrorCategories() {}
 
     /** Whether the error of a partition may go away if its leader is looked up again. */
-    static boolean isAboutLeaders(ErrorCode error) {
+    public static boolean isAboutLeaders(ErrorCode error) {
         return switch (error) {
             case NOT_LEADER_OR_FOLLOWER,
                     LEADER_NOT_AVAILABLE,
@@ -37,7 +37,7 @@ public final class ErrorCategories {
     }
 
     /** Whether a group has moved on without the member that sent the request. */
-    static boolean isAboutMembership(ErrorCode error) {
+    public static boolean isAboutMembership(ErrorCode error) {
         return switch (error) {
             case UNKNOWN_MEMBER_ID,
                     ILLEGAL_GENERATION,

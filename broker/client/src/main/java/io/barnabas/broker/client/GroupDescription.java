@@ -37,7 +37,7 @@ public record GroupDescription(
     }
 
     /** Whether the members of a group get partitions. Those of Kafka Connect and of Schema Registry do not. */
-    static boolean readsTopics(String type, String protocolType) {
+    public static boolean readsTopics(String type, String protocolType) {
         return type.equals(SHARE)
                 || type.equals(STREAMS)
                 || protocolType.equals(ConsumerProtocolCodec.TYPE)

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.barnabas.broker.client.connection.InFlightRequest;
+import io.barnabas.broker.client.connection.WaitDeadline;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse;
@@ -16,7 +18,7 @@ import io.barnabas.protocol.pacing.ExponentialBackoff;
  * Keeps the leaders of some topics up to date without ever waiting. Writers and readers go on with the partitions that
  * they can reach, and with the last known leaders while no broker answers.
  */
-final class LeaderCache {
+public final class LeaderCache {
     private static final int MAX_AGE_MS = 5_000;
     private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     /** A broker that hangs must not hide for long that its partitions have new leaders. */
@@ -37,45 +39,45 @@ final class LeaderCache {
     private String outage;
     private int updates;
 
-    LeaderCache(Client client, Topics topics) {
+    public LeaderCache(Client client, Topics topics) {
         this.client = client;
         this.topics = topics;
         expiry = client.clock().deadlineIn(MAX_AGE_MS);
     }
 
-    void watch(String topic) {
+    public void watch(String topic) {
         if (watched.add(topic) && !layouts.containsKey(topic)) {
             topics.cached(topic).ifPresentOrElse(known -> layouts.put(topic, new TopicLayout(known)), this::doubt);
         }
     }
 
-    void watchAll() {
+    public void watchAll() {
         watchesAll = true;
         doubt();
     }
 
     /** Lets brokers create the watched topics, if their configuration allows that. */
-    void allowCreation() {
+    public void allowCreation() {
         creates = true;
     }
 
     /** Looks the leaders up again soon. */
-    void doubt() {
+    public void doubt() {
         isStale = true;
     }
 
     /** What is known about each topic, including that it does not exist. */
-    Map<String, TopicLayout> layouts() {
+    public Map<String, TopicLayout> layouts() {
         return layouts;
     }
 
     /** How often a broker has described the topics. */
-    int updates() {
+    public int updates() {
         return updates;
     }
 
     /** The leader of a partition; {@link TopicLayout#NO_LEADER} if none is known. */
-    int of(TopicPartition partition) {
+    public int of(TopicPartition partition) {
         var layout = layouts.get(partition.topic());
         int leader = layout == null ? TopicLayout.NO_LEADER : layout.leader(partition.partition());
         if (!client.nodes().knows(leader)) {
@@ -86,7 +88,7 @@ final class LeaderCache {
     }
 
     /** Why the last look-up failed; empty if it did not. */
-    Optional<String> outage() {
+    public Optional<String> outage() {
         return Optional.ofNullable(outage);
     }
 
@@ -95,7 +97,7 @@ final class LeaderCache {
      *
      * @throws ApiException if the node cannot describe topics at all
      */
-    void advance() {
+    public void advance() {
         if (lookUp != null && lookUp.isDone()) {
             var done = lookUp;
             lookUp = null;
@@ -140,7 +142,7 @@ final class LeaderCache {
     }
 
     /** Takes the topics in a response. */
-    void learn(MetadataResponse response) {
+    public void learn(MetadataResponse response) {
         for (var topic : response.topics()) {
             topics.remember(topic);
             layouts.put(topic.name(), new TopicLayout(topic));

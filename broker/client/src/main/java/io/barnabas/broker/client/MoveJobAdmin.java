@@ -25,7 +25,7 @@ public record MoveJobAdmin(Client client) {
     }
 
     /** Whether a broker is of Barnabas, and newer than release 0.3.0. */
-    static boolean hasOwnFeature(ApiVersionsResponse versions) {
+    public static boolean hasOwnFeature(ApiVersionsResponse versions) {
         return versions.supportedFeatures().stream()
                 .anyMatch(feature -> feature.name().equals("barnabas.version"));
     }

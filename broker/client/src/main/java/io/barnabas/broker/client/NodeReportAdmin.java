@@ -108,7 +108,7 @@ public record NodeReportAdmin(Client client) {
     }
 
     /** Those of the producers that have a transactional id, even a hidden one. Empty unless all the brokers tell. */
-    Optional<List<Long>> coordinatedProducers(Collection<Integer> brokers, List<Long> producerIds) {
+    public Optional<List<Long>> coordinatedProducers(Collection<Integer> brokers, List<Long> producerIds) {
         var reports = askEach(withApi(brokers), new NodeReportRequest().onlyProducers(producerIds))
                 .values();
         reports.removeIf(report -> report.coordinatedProducers() == null);
@@ -125,7 +125,7 @@ public record NodeReportAdmin(Client client) {
                 .sum();
     }
 
-    SortedMap<Integer, NodeReportResponse> askEach(Collection<Integer> brokers, NodeReportRequest request) {
+    public SortedMap<Integer, NodeReportResponse> askEach(Collection<Integer> brokers, NodeReportRequest request) {
         SortedMap<Integer, NodeReportResponse> reports = client.askEach(brokers, id -> request);
         reports.values().removeIf(report -> report.errorCode() != ErrorCode.NONE.code());
         return reports;

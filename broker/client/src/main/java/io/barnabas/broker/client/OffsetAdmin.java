@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.client.connection.OlderForm;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -216,7 +217,7 @@ public final class OffsetAdmin {
         return outcomes.found();
     }
 
-    static OffsetCommitRequest commitRequest(
+    public static OffsetCommitRequest commitRequest(
             String group, Map<TopicPartition, CommittedPosition> offsets, Function<String, Uuid> topicId) {
         var topics = PartitionRequests.byTopic(
                 offsets.keySet(),
@@ -235,7 +236,7 @@ public final class OffsetAdmin {
                 .topics(topics);
     }
 
-    static short firstError(OffsetCommitResponse response) {
+    public static short firstError(OffsetCommitResponse response) {
         return response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .map(partition -> partition.errorCode())

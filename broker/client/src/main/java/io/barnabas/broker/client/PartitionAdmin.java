@@ -63,7 +63,7 @@ public final class PartitionAdmin {
     private final Map<String, Uuid> fetchedIds = new HashMap<>();
     private final Map<Uuid, String> fetchedNames = new HashMap<>();
 
-    PartitionAdmin(Client client, Topics topics) {
+    public PartitionAdmin(Client client, Topics topics) {
         this.client = client;
         this.topics = topics;
         routes = new LeaderRoutes(topics);
@@ -89,7 +89,7 @@ public final class PartitionAdmin {
         return offsets(partitions, time, false, 0).found();
     }
 
-    AdminResults<TopicPartition, Long> offsets(
+    public AdminResults<TopicPartition, Long> offsets(
             Collection<TopicPartition> partitions, long time, boolean committed, long retryMs) {
         var offsets = driver.<Long, ListOffsetsResponse>run(
                 partitions,

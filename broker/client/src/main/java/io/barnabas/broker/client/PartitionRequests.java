@@ -22,8 +22,8 @@ import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.barnabas.protocol.message.ListOffsetsResponse;
 
 /** The requests about partitions that the admin calls and the consumer share. */
-final class PartitionRequests {
-    static final int NO_EPOCH = -1;
+public final class PartitionRequests {
+    public static final int NO_EPOCH = -1;
 
     private static final int CONSUMER = -1;
     private static final int NO_SESSION = -1;
@@ -31,7 +31,7 @@ final class PartitionRequests {
     private PartitionRequests() {}
 
     /** Makes the list of topics with their partitions that most requests have. It keeps the order. */
-    static <T, P> List<T> byTopic(
+    public static <T, P> List<T> byTopic(
             Collection<TopicPartition> partitions,
             Function<TopicPartition, P> partition,
             BiFunction<String, List<P>, T> topic) {
@@ -44,7 +44,7 @@ final class PartitionRequests {
         return topics;
     }
 
-    static ListOffsetsRequest listOffsets(
+    public static ListOffsetsRequest listOffsets(
             Collection<TopicPartition> partitions,
             ToLongFunction<TopicPartition> time,
             ToIntFunction<TopicPartition> leaderEpoch,
@@ -62,7 +62,7 @@ final class PartitionRequests {
                 .topics(topics);
     }
 
-    static AdminResults<TopicPartition, Long> readOffsets(
+    public static AdminResults<TopicPartition, Long> readOffsets(
             ListOffsetsResponse response, AdminResults<TopicPartition, Long> offsets) {
         for (var topic : response.topics()) {
             for (var answer : topic.partitions()) {
@@ -75,7 +75,7 @@ final class PartitionRequests {
         return offsets;
     }
 
-    static FetchRequest fetch(
+    public static FetchRequest fetch(
             Collection<TopicPartition> partitions,
             ToLongFunction<TopicPartition> offset,
             ToIntFunction<TopicPartition> maxBytes,

@@ -6,11 +6,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.Connection;
+import io.barnabas.broker.client.connection.WaitDeadline;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
 /** Decides how long a client waits and retries, and tells the user about long waits. */
-final class RetryPolicy {
+public final class RetryPolicy {
     private static final int PAUSE_MS = 100;
     /** After this part of the time for a response, the user learns what the program is waiting for. */
     private static final int QUIET_PART = 8;
@@ -64,7 +68,7 @@ final class RetryPolicy {
     }
 
     /** Runs calls with other limits, and without notices. */
-    <T> T quietly(Client.Limits other, Supplier<T> calls) {
+    public <T> T quietly(Client.Limits other, Supplier<T> calls) {
         var usualLimits = limits;
         var usualNotices = notices;
         limits = other;

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client;
 
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /** Spaces the attempts at something that a cluster will soon be able to do, and ends them. */

@@ -27,7 +27,7 @@ public final class ShareGroupOffsets {
      * @param lag the records from the start on that are not finished
      */
     public record Stored(Long start, Long lag) {
-        static final Stored UNKNOWN = new Stored(null, null);
+        public static final Stored UNKNOWN = new Stored(null, null);
     }
 
     private final Client client;

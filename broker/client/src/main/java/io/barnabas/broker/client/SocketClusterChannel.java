@@ -8,7 +8,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.client.NodeConnections.Lane;
+import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.Connection;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.InFlightRequest;
+import io.barnabas.broker.client.connection.NodeConnections;
+import io.barnabas.broker.client.connection.NodeConnections.Lane;
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

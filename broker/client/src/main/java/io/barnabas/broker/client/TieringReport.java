@@ -31,7 +31,7 @@ public record TieringReport(
         this(partitions, problems, backupAgeMs, Map.of(), Map.of());
     }
 
-    boolean allowsTieredReplicas(int broker) {
+    public boolean allowsTieredReplicas(int broker) {
         return access.getOrDefault(broker, StoreAccess.UNKNOWN).allowsTieredReplicas(access.values());
     }
 

@@ -7,14 +7,14 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
 /** What one Metadata response says about a topic, with the leaders at hand by partition. */
-final class TopicLayout {
-    static final int NO_LEADER = -1;
+public final class TopicLayout {
+    public static final int NO_LEADER = -1;
 
     private final MetadataResponseTopic topic;
     private final int[] leaders;
     private final int[] epochs;
 
-    TopicLayout(MetadataResponseTopic topic) {
+    public TopicLayout(MetadataResponseTopic topic) {
         this.topic = topic;
         leaders = new int[topic.partitions().size()];
         epochs = new int[leaders.length];
@@ -27,23 +27,23 @@ final class TopicLayout {
         }
     }
 
-    Uuid id() {
+    public Uuid id() {
         return topic.topicId();
     }
 
-    boolean isInternal() {
+    public boolean isInternal() {
         return topic.isInternal();
     }
 
-    ErrorCode error() {
+    public ErrorCode error() {
         return ErrorCode.of(topic.errorCode());
     }
 
-    boolean exists() {
+    public boolean exists() {
         return leaders.length > 0;
     }
 
-    int partitions() {
+    public int partitions() {
         return leaders.length;
     }
 
@@ -51,11 +51,11 @@ final class TopicLayout {
         return partition >= 0 && partition < leaders.length;
     }
 
-    int leader(int partition) {
+    public int leader(int partition) {
         return has(partition) ? leaders[partition] : NO_LEADER;
     }
 
-    int leaderEpoch(int partition) {
+    public int leaderEpoch(int partition) {
         return epochs[partition];
     }
 

@@ -80,7 +80,7 @@ public final class Topics {
     }
 
     /** Explains the error of a topic that the broker was allowed to create. */
-    static ApiException unusable(String name, ErrorCode error) {
+    public static ApiException unusable(String name, ErrorCode error) {
         return new ApiException(
                 error,
                 ErrorCategories.isAboutLeaders(error)
@@ -97,12 +97,12 @@ public final class Topics {
     }
 
     /** The id of a topic. */
-    Uuid id(String topic) {
+    public Uuid id(String topic) {
         return cached(topic).orElseGet(() -> ready(topic, false)).topicId();
     }
 
     /** The name of a topic; null if there is none with this id. */
-    String name(Uuid id) {
+    public String name(Uuid id) {
         return named(id)
                 .or(() -> {
                     all();

@@ -5,6 +5,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.ApiException;
 import org.junit.jupiter.api.Test;
 

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.UserAdmin;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.junit.bridge.ClusterUsers;

@@ -1,6 +1,6 @@
 package io.barnabas.broker.controlplane.quorum;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.peer.Lifelines;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.runtime.Clock;

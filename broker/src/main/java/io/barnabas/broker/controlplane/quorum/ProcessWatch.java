@@ -3,7 +3,7 @@ package io.barnabas.broker.controlplane.quorum;
 import java.net.ConnectException;
 import java.util.function.BooleanSupplier;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lifelines;
 import io.barnabas.broker.peer.Lifelines.Lifeline;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;

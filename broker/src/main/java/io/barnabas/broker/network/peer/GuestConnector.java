@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lifelines.Connector;

@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.ClientFileAdvice;
-import io.barnabas.broker.client.ConnectionHandshake;
-import io.barnabas.broker.client.FetchTopicNames;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.ClientFileAdvice;
+import io.barnabas.broker.client.connection.ConnectionHandshake;
+import io.barnabas.broker.client.connection.FetchTopicNames;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Frame;

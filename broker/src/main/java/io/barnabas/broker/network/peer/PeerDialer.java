@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.client.ConnectionHandshake;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.ConnectionHandshake;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.network.socket.PeerSockets;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
-import io.barnabas.broker.client.ConnectionHandshake;
-import io.barnabas.broker.client.ConnectionHandshake.Step;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.ConnectionHandshake;
+import io.barnabas.broker.client.connection.ConnectionHandshake.Step;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientTlsFailures;
 import io.barnabas.broker.network.FrameEncoder;
 import io.barnabas.broker.network.socket.PeerSockets;

@@ -3,7 +3,7 @@ package io.barnabas.broker.network.peer;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.client.security.RefusalException.Kind;
 import io.barnabas.protocol.pacing.LogRateLimit;

@@ -3,7 +3,7 @@ package io.barnabas.broker.network.peer;
 import java.util.Locale;
 import java.util.Optional;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;

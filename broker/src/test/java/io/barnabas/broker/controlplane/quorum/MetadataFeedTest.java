@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;

@@ -3,7 +3,7 @@ package io.barnabas.broker.controlplane.quorum;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.controlplane.quorum.SimulatedProcesses.State;
 import io.barnabas.metadata.controller.BrokerProcesses.Observations;
 import org.junit.jupiter.api.Test;

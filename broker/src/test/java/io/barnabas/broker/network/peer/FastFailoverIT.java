@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.controlplane.quorum.ConnectedNodes;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.broker.network.ConnectionLimits;

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;

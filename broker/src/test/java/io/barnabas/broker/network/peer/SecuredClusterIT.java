@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;

@@ -14,8 +14,8 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;

@@ -12,8 +12,8 @@ import java.util.List;
 
 import io.barnabas.broker.Main;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;

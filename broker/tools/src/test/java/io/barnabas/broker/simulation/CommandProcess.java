@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.protocol.wire.ApiMessage;
 

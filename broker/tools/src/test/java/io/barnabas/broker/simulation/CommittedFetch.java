@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.harness.migration.ObservedRecord;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchRequest;

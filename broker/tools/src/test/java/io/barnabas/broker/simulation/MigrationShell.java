@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;

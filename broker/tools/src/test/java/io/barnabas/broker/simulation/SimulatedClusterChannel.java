@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.InMemoryChannel;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.LinkSelector;
-import io.barnabas.broker.client.TransportLayer;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.LinkSelector;
+import io.barnabas.broker.client.connection.TransportLayer;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.RequestHeader;

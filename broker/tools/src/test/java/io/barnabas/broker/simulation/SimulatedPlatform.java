@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.LinkSelector;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.LinkSelector;
 
 /** Lets a whole command line run against a simulated cluster, on the thread and in the time of the simulation. */
 final class SimulatedPlatform extends ClientPlatform {
@@ -30,12 +30,12 @@ final class SimulatedPlatform extends ClientPlatform {
     }
 
     @Override
-    protected Random random() {
+    public Random random() {
         return time.events().random();
     }
 
     @Override
-    protected UUID uniqueId() {
+    public UUID uniqueId() {
         return new UUID(random().nextLong(), random().nextLong());
     }
 

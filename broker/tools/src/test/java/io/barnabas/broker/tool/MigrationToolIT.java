@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.Broker;
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ReassignmentAdmin;
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.ReassignmentAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
+import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterChannel;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.client.security.ScramTrial;
 import io.barnabas.protocol.ApiException;

@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.AbortedTransactions;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.TimedOffset;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;

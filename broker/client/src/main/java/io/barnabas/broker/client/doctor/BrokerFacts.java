@@ -2,7 +2,7 @@ package io.barnabas.broker.client.doctor;
 
 import java.util.List;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 

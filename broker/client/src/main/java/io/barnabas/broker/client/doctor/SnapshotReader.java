@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.AddressProbe;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.admin.AddressProbe;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.WaitDeadline;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.TransactionAdmin;
-import io.barnabas.broker.client.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.TransactionAdmin;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.broker.text.Durations;
 import io.barnabas.protocol.TopicPartition;
 

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;

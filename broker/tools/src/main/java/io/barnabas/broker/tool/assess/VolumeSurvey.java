@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
-import io.barnabas.broker.client.PartitionSizes;
+import io.barnabas.broker.client.admin.PartitionSizes;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.protocol.TopicPartition;

@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.MoveJobAdmin;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.logging.SignalLog;
 import io.barnabas.broker.planner.ReassignmentPlan;
 import io.barnabas.broker.text.Size;

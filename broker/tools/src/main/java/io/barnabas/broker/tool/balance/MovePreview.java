@@ -10,9 +10,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.ReassignmentAdmin;
+import io.barnabas.broker.client.admin.ClusterLayoutReader;
+import io.barnabas.broker.client.admin.ReassignmentAdmin;
 import io.barnabas.broker.planner.BrokerState;
 import io.barnabas.broker.planner.ClusterLayout;
 import io.barnabas.broker.planner.JobPlanner;

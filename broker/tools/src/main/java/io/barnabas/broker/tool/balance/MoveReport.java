@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.planner.ReassignmentPlan;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Size;

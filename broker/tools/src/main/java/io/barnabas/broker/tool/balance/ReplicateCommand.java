@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.ClusterLayoutReader;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -12,7 +12,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.CommittedPosition;
@@ -21,7 +20,8 @@ import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.client.ShareGroupOffsets;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.client.TransactionAdmin;
+import io.barnabas.broker.client.admin.AnyGroups;
+import io.barnabas.broker.client.admin.TransactionAdmin;
 import io.barnabas.broker.client.doctor.ClusterSnapshot;
 import io.barnabas.broker.client.doctor.DoctorReport;
 import io.barnabas.broker.client.doctor.Finding;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.balance.MoveOptions;
 import io.barnabas.broker.tool.launch.CommandRefusedException;

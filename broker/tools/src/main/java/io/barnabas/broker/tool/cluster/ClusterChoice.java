@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.Addresses;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.tool.cluster.TargetCluster.Clarity;

@@ -9,10 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.ErrorCategories;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;

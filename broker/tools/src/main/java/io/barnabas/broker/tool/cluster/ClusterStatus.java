@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.TieringAdmin;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.doctor.Doctor;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.client.doctor.Remedy;

@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.PartitionLeaders;
-import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.PartitionLeaders;
+import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.launch.CommandRefusedException;

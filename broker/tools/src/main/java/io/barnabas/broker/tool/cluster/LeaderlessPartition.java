@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse;
 import io.barnabas.protocol.message.MetadataResponse;

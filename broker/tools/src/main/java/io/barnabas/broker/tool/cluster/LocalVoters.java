@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.Uuid;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 

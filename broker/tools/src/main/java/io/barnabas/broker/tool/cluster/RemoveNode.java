@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.admin.ClusterLayoutReader;
 import io.barnabas.broker.planner.ClusterLayout;
 import io.barnabas.broker.tool.balance.MoveCommand;
 import io.barnabas.broker.tool.launch.CommandRefusedException;

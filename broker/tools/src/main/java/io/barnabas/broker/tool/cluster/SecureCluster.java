@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;

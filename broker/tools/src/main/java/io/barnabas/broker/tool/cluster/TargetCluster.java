@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.security.ClientFile;

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-import io.barnabas.broker.client.BackupAdmin;
-import io.barnabas.broker.client.BackupAdmin.RestoreSelection;
+import io.barnabas.broker.client.admin.BackupAdmin;
+import io.barnabas.broker.client.admin.BackupAdmin.RestoreSelection;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;

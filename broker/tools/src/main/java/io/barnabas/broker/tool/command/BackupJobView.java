@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.BackupAdmin;
-import io.barnabas.broker.client.BackupAdmin.BackupJobHandle;
+import io.barnabas.broker.client.admin.BackupAdmin;
+import io.barnabas.broker.client.admin.BackupAdmin.BackupJobHandle;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.terminal.Progress;

@@ -3,8 +3,8 @@ package io.barnabas.broker.tool.command;
 import java.util.Comparator;
 import java.util.List;
 
-import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.GroupDescription;
+import io.barnabas.broker.client.admin.AnyGroups;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.text.TerminalEscapes;

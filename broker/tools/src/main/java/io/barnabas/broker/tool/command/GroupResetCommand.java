@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.barnabas.broker.client.AnyGroupOffsets;
-import io.barnabas.broker.client.AnyGroups;
-import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.AnyGroupOffsets;
+import io.barnabas.broker.client.admin.AnyGroups;
+import io.barnabas.broker.client.admin.OffsetReset;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.TopicPartition;

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.GroupDescription;
-import io.barnabas.broker.client.GroupOffsets;
-import io.barnabas.broker.client.PartitionLeaders;
-import io.barnabas.broker.client.ShareProgress;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.GroupOffsets;
+import io.barnabas.broker.client.admin.PartitionLeaders;
+import io.barnabas.broker.client.admin.ShareProgress;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.TopicPartition;
 

@@ -17,7 +17,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.barnabas.broker.client.TopicWriter.Placement;
+import io.barnabas.broker.client.producer.TopicWriter.Placement;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.terminal.RecordLines;
 import io.barnabas.protocol.record.Header;

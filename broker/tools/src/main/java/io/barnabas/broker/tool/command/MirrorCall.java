@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.access.AclWords;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.assess.StartLine;
 import io.barnabas.broker.tool.mirror.AccessStatements;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.consumer.PartitionReader;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;

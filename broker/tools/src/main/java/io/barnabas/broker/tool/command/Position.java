@@ -6,9 +6,9 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.OffsetReset;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.tool.terminal.TimeParser;
 import io.barnabas.protocol.TopicPartition;
 

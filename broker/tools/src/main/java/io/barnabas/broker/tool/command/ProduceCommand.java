@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.RecordPartitioner;
-import io.barnabas.broker.client.TopicWriter;
-import io.barnabas.broker.client.WriterSettings;
+import io.barnabas.broker.client.producer.RecordPartitioner;
+import io.barnabas.broker.client.producer.TopicWriter;
+import io.barnabas.broker.client.producer.WriterSettings;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.terminal.LineFeed;

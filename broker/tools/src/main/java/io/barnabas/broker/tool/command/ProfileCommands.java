@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Addresses;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.cluster.ClusterChoice;
 import io.barnabas.broker.tool.security.ClientFile;

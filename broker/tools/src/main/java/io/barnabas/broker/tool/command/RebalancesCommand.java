@@ -7,7 +7,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.util.Optional;
 
-import io.barnabas.broker.client.RebalanceTables;
+import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;

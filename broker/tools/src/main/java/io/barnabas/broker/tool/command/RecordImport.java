@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.TopicWriter.Placement;
+import io.barnabas.broker.client.producer.TopicWriter.Placement;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.terminal.LineFeed;
 import io.barnabas.broker.tool.terminal.RecordLines;

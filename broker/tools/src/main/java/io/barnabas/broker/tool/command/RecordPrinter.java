@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.consumer.PartitionReader;
 import io.barnabas.broker.client.schema.DecodedPart;
 import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.text.Json;

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.client.TieringAdmin;
 import io.barnabas.broker.client.TieringReport;
-import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.PartitionSizes;
+import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;

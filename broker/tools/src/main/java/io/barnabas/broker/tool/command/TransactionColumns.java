@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.OpenTransactionListing;
-import io.barnabas.broker.client.TransactionAdmin;
-import io.barnabas.broker.client.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.OpenTransactionListing;
+import io.barnabas.broker.client.admin.TransactionAdmin;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.TopicPartition;
 

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.OpenTransactionListing;
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.client.TransactionAdmin;
-import io.barnabas.broker.client.UnfinishedTransaction;
+import io.barnabas.broker.client.admin.OpenTransactionListing;
+import io.barnabas.broker.client.admin.TransactionAdmin;
+import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.text.TerminalEscapes;

@@ -3,7 +3,7 @@ package io.barnabas.broker.tool.command;
 import java.util.Set;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.DelegationTokenAdmin;
+import io.barnabas.broker.client.admin.DelegationTokenAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeDelegationTokenResponse.DescribedDelegationToken;

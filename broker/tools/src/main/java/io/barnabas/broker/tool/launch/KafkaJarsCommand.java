@@ -5,7 +5,7 @@ import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.storage.file.FileFailure;
 
 /** {@code barnabas kafka-jars}: fetches Apache Kafka's jars for the scripts that run them. */

@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.client.RetryWindow;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeMirrorResponse;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.StrayLogAdmin;
+import io.barnabas.broker.client.admin.StrayLogAdmin;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

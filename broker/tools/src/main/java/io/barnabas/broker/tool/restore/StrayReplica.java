@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.StrayLogAdmin;
+import io.barnabas.broker.client.admin.StrayLogAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.StrayLogsResponse.StrayLogReport;

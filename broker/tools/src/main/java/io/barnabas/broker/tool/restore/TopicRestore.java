@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.StrayLogAdmin;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.StrayLogAdmin;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;

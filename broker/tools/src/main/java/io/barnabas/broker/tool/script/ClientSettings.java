@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.script.ClientKeys.Kind;

@@ -1,7 +1,7 @@
 package io.barnabas.broker.tool.script;
 
-import io.barnabas.broker.client.RecordSource;
-import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.connection.WaitDeadline;
+import io.barnabas.broker.client.consumer.RecordSource;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.Record;

@@ -2,8 +2,8 @@ package io.barnabas.broker.tool.script;
 
 import java.util.Locale;
 
-import io.barnabas.broker.client.RecordPartitioner;
-import io.barnabas.broker.client.WriterSettings;
+import io.barnabas.broker.client.producer.RecordPartitioner;
+import io.barnabas.broker.client.producer.WriterSettings;
 import io.barnabas.protocol.record.Compression;
 
 /** Turns the settings of Kafka's producer into those of our writer. The defaults are those of Kafka's script. */

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.client.ClassicAssignor;
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.GroupMemberSettings;
-import io.barnabas.broker.client.GroupMemberSettings.Protocol;
-import io.barnabas.broker.client.ReaderSettings;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.consumer.GroupMemberSettings;
+import io.barnabas.broker.client.consumer.GroupMemberSettings.Protocol;
+import io.barnabas.broker.client.consumer.ReaderSettings;
 
 /** Turns the settings of Kafka's consumer into those of our reader and our group member, with Kafka's defaults. */
 final class ConsumerSettings {

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.GroupDescription;
-import io.barnabas.broker.client.GroupOffsets;
-import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.GroupOffsets;
+import io.barnabas.broker.client.admin.PartitionLeaders;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

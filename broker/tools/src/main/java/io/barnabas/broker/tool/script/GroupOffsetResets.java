@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.GroupOffsets;
-import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.admin.GroupOffsets;
+import io.barnabas.broker.client.admin.OffsetReset;
 import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

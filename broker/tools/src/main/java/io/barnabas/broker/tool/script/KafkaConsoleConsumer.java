@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.AllPartitions;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.GroupMember;
-import io.barnabas.broker.client.PartitionReader;
-import io.barnabas.broker.client.RecordSource;
-import io.barnabas.broker.client.Subscription;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.consumer.AllPartitions;
+import io.barnabas.broker.client.consumer.GroupMember;
+import io.barnabas.broker.client.consumer.PartitionReader;
+import io.barnabas.broker.client.consumer.RecordSource;
+import io.barnabas.broker.client.consumer.Subscription;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.protocol.ApiException;

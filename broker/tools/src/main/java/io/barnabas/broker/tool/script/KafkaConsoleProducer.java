@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.TopicWriter;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.producer.TopicWriter;
 import io.barnabas.broker.tool.terminal.LineFeed;
 import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.broker.tool.terminal.RecordLines;

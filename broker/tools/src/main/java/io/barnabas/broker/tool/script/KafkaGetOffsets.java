@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.client.PartitionLeaders;
+import io.barnabas.broker.client.admin.PartitionLeaders;
 import io.barnabas.protocol.TopicPartition;
 import joptsimple.OptionParser;
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.broker.tool.terminal.Streams;

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.ReassignmentAdmin;
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.ReassignmentAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;

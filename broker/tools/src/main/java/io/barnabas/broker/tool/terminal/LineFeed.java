@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 
-import io.barnabas.broker.client.TopicWriter;
+import io.barnabas.broker.client.producer.TopicWriter;
 import io.barnabas.protocol.ApiException;
 
 /** Feeds lines to a writer, and keeps the writer working while no input arrives. */

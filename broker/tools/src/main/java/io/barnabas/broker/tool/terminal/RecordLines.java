@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.TopicWriter.Placement;
+import io.barnabas.broker.client.producer.TopicWriter.Placement;
 import io.barnabas.protocol.record.Header;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import org.junit.jupiter.api.Test;

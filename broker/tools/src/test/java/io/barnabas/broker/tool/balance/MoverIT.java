@@ -21,11 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.ReassignmentAdmin;
-import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.admin.ReassignmentAdmin;
+import io.barnabas.broker.client.admin.TopicAdmin;
+import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;

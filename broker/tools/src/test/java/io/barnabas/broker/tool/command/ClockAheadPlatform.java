@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.connection.ClientClock;
 
 /** A machine whose wall clock is ahead. */
 final class ClockAheadPlatform extends ClientPlatform {

@@ -3,8 +3,8 @@ package io.barnabas.broker.tool.command;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.command.MirrorPair.End;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;

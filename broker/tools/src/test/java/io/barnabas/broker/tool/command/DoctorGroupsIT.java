@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.ManualClassicMember;

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.harness.AcceptLoop;

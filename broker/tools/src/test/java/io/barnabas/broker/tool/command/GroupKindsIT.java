@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.testing.ManualShareMember;
 import io.barnabas.broker.testing.ManualStreamsMember;
 import io.barnabas.broker.testing.TestBroker;

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterChannel;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.NoOutput;

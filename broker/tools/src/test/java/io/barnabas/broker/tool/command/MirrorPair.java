@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tool.command.Running.Answer;
 import org.apache.kafka.clients.admin.Admin;

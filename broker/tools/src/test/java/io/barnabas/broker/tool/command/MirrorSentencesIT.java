@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.MirrorAlteration;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.Tools;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.MirrorClusters;

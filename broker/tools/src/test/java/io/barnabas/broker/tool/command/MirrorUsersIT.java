@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.client.access.UserAdmin;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.ScramAlgorithm;

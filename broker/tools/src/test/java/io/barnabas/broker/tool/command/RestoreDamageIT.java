@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.client.BackupAdmin;
 import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.admin.BackupAdmin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.BackupAdmin;
 import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.admin.BackupAdmin;
 import io.barnabas.protocol.tier.BackupData;
 import io.barnabas.protocol.tier.TierCodec;
 import io.barnabas.storage.testing.Wait;

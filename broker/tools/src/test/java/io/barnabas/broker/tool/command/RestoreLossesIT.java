@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.BackupAdmin;
 import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.admin.BackupAdmin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-import io.barnabas.broker.client.Addresses;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 

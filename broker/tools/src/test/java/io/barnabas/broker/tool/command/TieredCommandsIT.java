@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.TieringAdmin;
+import io.barnabas.broker.client.admin.ClusterLayoutReader;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.cluster.ClusterJoin;

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.broker.tier.TieredTopics;

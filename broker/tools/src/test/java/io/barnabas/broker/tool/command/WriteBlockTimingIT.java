@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.SystemClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.connection.SystemClientClock;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.RiskAcceptance;
 import io.barnabas.broker.tool.mirror.TopicChoice;

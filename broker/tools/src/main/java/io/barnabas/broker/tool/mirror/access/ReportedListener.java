@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

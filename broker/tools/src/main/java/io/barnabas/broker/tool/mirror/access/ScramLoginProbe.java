@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.access.UserAdmin;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.client.security.ScramTrial;
 import io.barnabas.broker.tool.mirror.access.ScramLoginResult.Outcome;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.message.FetchResponse.AbortedTransaction;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.client.AbortedTransactions;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.client.connection.ClientClock;
+import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.broker.tool.mirror.copy.CopyTiering;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -1,6 +1,6 @@
 package io.barnabas.broker.tool.mirror.check;
 
-import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 

@@ -5,7 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 
 /** Puts the time in front of each sentence, for a log that is read days later. */

@@ -2,8 +2,8 @@ package io.barnabas.broker.tool.mirror.move;
 
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.protocol.ApiException;

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.client.InMemoryChannel;
+import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.client.InMemoryChannel;
+import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;

@@ -1,0 +1,51 @@
+package io.barnabas.broker.client.admin;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.Connection;
+import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.connection.InFlightRequest;
+import io.barnabas.broker.client.connection.NodeConnections;
+import io.barnabas.protocol.message.MetadataResponse;
+
+/** Tries the advertised addresses of brokers, all at the same time. */
+public record AddressProbe(Client client, int answerMs) {
+    /** For each broker at whose address this cluster does not answer, a phrase that says why. */
+    public SortedMap<Integer, String> failures(String clusterId, Map<Integer, HostPort> addresses) {
+        var connections = new TreeMap<Integer, Connection>();
+        var questions = new TreeMap<Integer, InFlightRequest<MetadataResponse>>();
+        addresses.forEach((id, address) -> {
+            client.nodes().remember(id, address.host(), address.port());
+            connections.put(id, client.nodes().to(id, NodeConnections.Lane.OTHER));
+            questions.put(id, connections.get(id).send(Client.metadataRequest(List.of(), false), answerMs));
+        });
+        var deadline = client.clock().deadlineIn(answerMs);
+        while (!deadline.hasPassed() && !questions.values().stream().allMatch(InFlightRequest::isDone)) {
+            client.network().poll(ClientNetwork.TICK_MS);
+        }
+        var failures = new TreeMap<Integer, String>();
+        questions.forEach((id, question) -> {
+            var connection = connections.get(id);
+            if (!question.isDone()) {
+                connection.giveUp();
+            }
+            if (question.failure() != null) {
+                failures.put(
+                        id,
+                        Objects.requireNonNullElse(
+                                        connection.failure(), question.failure().getMessage())
+                                .replaceFirst("\\.$", ""));
+            } else if (!Objects.equals(clusterId, question.response().clusterId())) {
+                failures.put(
+                        id, "a broker of the cluster " + question.response().clusterId() + " answers there");
+            }
+        });
+        return failures;
+    }
+}

@@ -1,0 +1,2 @@
+/** Writes records. Start with {@code TopicWriter}. */
+package io.barnabas.broker.client.producer;
