@@ -16,6 +16,8 @@ public final class SchemaLibraries {
         SchemaCodec parse(SchemaSource source);
 
         SchemaCodec parseAvroFiles(SchemaSource files);
+
+        ParsedSchema parseForRegistry(SchemaSource source, boolean isNew);
     }
 
     private SchemaLibraries() {}
@@ -28,6 +30,19 @@ public final class SchemaLibraries {
     /** Like {@link #parse}, but the schema is whichever of the texts uses all others. */
     public static SchemaCodec parseAvroFiles(SchemaSource files) {
         return parser().parseAvroFiles(withinLimit(files));
+    }
+
+    /** Parses a schema that is to be registered. Throws {@link SchemaException} if it is invalid or too large. */
+    public static ParsedSchema parseNew(SchemaSource source) {
+        return parser().parseForRegistry(withinLimit(source), true);
+    }
+
+    /**
+     * Like {@link #parseNew}, but tolerates what other registries have accepted, such as Avro's invalid names and
+     * defaults. Where both succeed, they give the same texts.
+     */
+    public static ParsedSchema parseStored(SchemaSource source) {
+        return parser().parseForRegistry(withinLimit(source), false);
     }
 
     private static SchemaSource withinLimit(SchemaSource source) {

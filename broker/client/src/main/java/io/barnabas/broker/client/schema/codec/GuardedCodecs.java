@@ -9,6 +9,7 @@ import java.util.logging.Logger;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.barnabas.broker.client.schema.JsonForm;
+import io.barnabas.broker.client.schema.ParsedSchema;
 import io.barnabas.broker.client.schema.SchemaCodec;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaLibraries;
@@ -44,7 +45,17 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
         return new Guarded(guard("The schema is invalid", () -> new AvroCodec(AvroSchemas.outermost(files))));
     }
 
-    private static <T> T guard(String failure, Callable<T> work) {
+    @Override
+    public ParsedSchema parseForRegistry(SchemaSource source, boolean isNew) {
+        return new GuardedSchema(guard("The schema is invalid", () -> switch (source.type()) {
+            case AVRO -> new ParsedAvroSchema(AvroSchemas.parse(source));
+            case JSON -> throw new SchemaException("The registry does not support this type of schema.");
+
+            case PROTOBUF -> throw new SchemaException("The registry does not support Protobuf.");
+        }));
+    }
+
+    static <T> T guard(String failure, Callable<T> work) {
         try {
             return work.call();
         } catch (SchemaException e) {
