@@ -2,8 +2,6 @@ package io.barnabas.broker;
 
 import java.util.ArrayList;
 
-import io.barnabas.broker.backup.BackupHealth;
-import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
@@ -13,13 +11,7 @@ import io.barnabas.broker.handler.cluster.AlterMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
 import io.barnabas.broker.handler.cluster.DescribeMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
-import io.barnabas.broker.handler.cluster.DescribeTieringHandler;
-import io.barnabas.broker.handler.cluster.DoctorReports;
-import io.barnabas.broker.handler.cluster.NodeReportHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
-import io.barnabas.broker.handler.cluster.RestoreTopicHandler;
-import io.barnabas.broker.handler.cluster.ShareReports;
-import io.barnabas.broker.handler.cluster.StrayLogsHandler;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -36,46 +28,30 @@ import io.barnabas.broker.handler.topic.MetadataHandler;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
-import io.barnabas.storage.store.LogStore;
 
-/** Lists the handlers. Each API has one handler, and ApiVersions advertises exactly the APIs in these lists. */
+/** Collects the handlers of the parts, and adds those that only read the metadata or call the controller. */
 final class BrokerHandlers {
     private BrokerHandlers() {}
 
     /** The handlers for the broker's listeners. */
-    static HandlerRegistry forClients(
-            BrokerContext context,
-            LogStore logs,
-            ReplicasPart replicas,
-            GroupsPart groups,
-            TransactionsPart transactions,
-            SharePart share,
-            ShareFetchPart shareFetch,
-            MirrorPart mirror,
-            TierPart tier,
-            BackupPart backups,
-            AutoTopics autoTopics,
-            StartedParts parts,
-            Authorizer authorizer) {
+    static HandlerRegistry forClients(BrokerContext context, BrokerParts parts, Authorizer authorizer) {
         var config = context.config();
-        var cluster = replicas.cluster();
+        var cluster = parts.replicas().cluster();
         var timer = context.environment().timer();
         var clock = context.environment().clock();
         var forwarding = new Forwarding(context.controller(), cluster, timer);
         context.telemetry().declareFixed(forwarding::listMetrics);
         var handlers = new ArrayList<Handler<?>>();
-        handlers.addAll(replicas.handlers(transactions.verifier()));
-        handlers.addAll(groups.handlers(transactions.verifier(), autoTopics));
-        handlers.addAll(StreamsPart.handlers(context, cluster, groups.coordinator(), forwarding));
-        handlers.addAll(transactions.handlers());
-        handlers.addAll(share.handlers());
-        handlers.addAll(shareFetch.handlers());
-        handlers.addAll(groups.shareHandlers());
-        handlers.add(backups.handlerOfNodes());
-        handlers.add(new MetadataHandler(cluster, autoTopics, timer));
+        var unlisted = new ArrayList<Handler<?>>();
+        var shared = new HandlerContext(
+                forwarding, parts.autoTopics(), parts.transactions().verifier());
+        for (var part : parts.all()) {
+            handlers.addAll(part.handlers(shared));
+            unlisted.addAll(part.unlistedHandlers(shared));
+        }
+        handlers.add(new MetadataHandler(cluster, parts.autoTopics(), timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));
-        handlers.addAll(ClientMetricsPart.handlers(context, cluster, parts));
         handlers.addAll(SecurityHandlers.ofBroker(config, forwarding, cluster, clock, authorizer));
         handlers.add(new CreateTopicsHandler(forwarding::forward));
         handlers.add(new DeleteTopicsHandler(forwarding::forward, cluster, config.booleanValue("delete.topic.enable")));
@@ -98,33 +74,10 @@ final class BrokerHandlers {
                 forwarding::forward,
                 forwarding::forward));
         handlers.add(new DescribeTopicPartitionsHandler(cluster, config.intValue("max.request.partition.size.limit")));
-        // This handler is not in the list for ApiVersions.
+        unlisted.add(new AlterMoveJobHandler(forwarding::forward));
+        unlisted.add(new DescribeMoveJobHandler(forwarding::forward));
         var all = new ArrayList<>(handlers);
-        context.telemetry()
-                .healthSource(health -> tier.existing().ifPresent(tiers -> BackupHealth.report(tiers, health)));
-        var strays = new StrayLogsHandler(logs, context.environment().readThreads());
-        all.add(new NodeReportHandler(
-                context.telemetry(),
-                groups.coordinator().rebalances(),
-                new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
-                new DoctorReports(
-                        context.telemetry(),
-                        config,
-                        logs,
-                        context.stateBudget(),
-                        groups.coordinator(),
-                        transactions.coordinator()),
-                context.controller(),
-                strays::count,
-                () -> Build.read().version(),
-                clock::nanoTime));
-        all.add(mirror.handler());
-        all.addAll(backups.handlersOfCommands());
-        all.add(strays);
-        all.add(new DescribeTieringHandler(tier::existing, tier::capacity));
-        all.add(new AlterMoveJobHandler(forwarding::forward));
-        all.add(new DescribeMoveJobHandler(forwarding::forward));
-        all.add(new RestoreTopicHandler(forwarding::forward, config));
+        all.addAll(unlisted);
         return new HandlerRegistry(all, authorizer);
     }
 }

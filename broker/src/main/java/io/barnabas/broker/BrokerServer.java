@@ -16,7 +16,6 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
-import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
 import io.barnabas.broker.controlplane.lifecycle.FullDisks;
 import io.barnabas.broker.controlplane.lifecycle.IntactLogs;
@@ -69,7 +68,7 @@ public final class BrokerServer implements AutoCloseable {
     private final Telemetry telemetry;
     private final Authorizer authorizer;
     private final StateBudget stateBudget = new StateBudget();
-    private final StartedParts parts = new StartedParts();
+    private final StartedParts started = new StartedParts();
     private volatile boolean serving;
 
     private RecoveringLogs recovering;
@@ -81,14 +80,7 @@ public final class BrokerServer implements AutoCloseable {
     private LogStore logs;
     private volatile BrokerLifecycle lifecycle;
     private SettingsReport settingsReport;
-    private ReplicasPart replicas;
-    private SharePart share;
-    private ShareFetchPart shareFetch;
-    private GroupsPart groups;
-    private TransactionsPart transactions;
-    private MirrorPart mirror;
-    private TierPart tier;
-    private BackupPart backups;
+    private BrokerParts parts;
     private FullDisks fullDisks;
     private DiskReporter diskReporter;
     private MissingReplicas missing;
@@ -177,16 +169,8 @@ public final class BrokerServer implements AutoCloseable {
                 config.intValue("initial.broker.registration.timeout.ms"),
                 () -> ids(logs.offline()),
                 () -> ids(logs.cordoned()));
-        replicas = new ReplicasPart(context, identity.clusterId(), logs, parts);
+        parts = new BrokerParts(context, identity.clusterId(), logs, started);
         settingsReport = new SettingsReport(cluster(), lifecycle);
-        var autoTopics = new AutoTopics(new Forwarding(controller, cluster(), timer), config, clock);
-        share = new SharePart(context, replicas, autoTopics);
-        shareFetch = new ShareFetchPart(context, replicas, share.states(), share.deadLetters());
-        groups = new GroupsPart(context, replicas, share.states());
-        transactions = new TransactionsPart(context, replicas, groups.coordinator());
-        mirror = new MirrorPart(context, replicas, parts);
-        tier = parts.add(new TierPart(context, replicas, logs));
-        backups = parts.add(new BackupPart(context, replicas, tier, groups, transactions, share, autoTopics));
         fullDisks = new FullDisks(
                 config.nodeId(),
                 lifecycle::epoch,
@@ -195,44 +179,31 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        diskReporter = parts.add(new DiskReporter(
+        diskReporter = started.add(new DiskReporter(
                 config,
                 lifecycle::epoch,
                 logs,
-                tier::capacity,
-                tier::ledReplica,
+                parts.tier()::capacity,
+                parts.tier()::ledReplica,
                 controller,
                 timer,
                 environment.clock(),
                 readers));
-        handlers = BrokerHandlers.forClients(
-                context,
-                logs,
-                replicas,
-                groups,
-                transactions,
-                share,
-                shareFetch,
-                mirror,
-                tier,
-                backups,
-                autoTopics,
-                parts,
-                authorizer);
+        handlers = BrokerHandlers.forClients(context, parts, authorizer);
         logs.checkSpace();
         missing.markOffline(logs, partitions());
-        var position = parts.add(new PositionWriter(logs, readers));
+        var position = started.add(new PositionWriter(logs, readers));
         var intact = new IntactLogs(
                 logs,
                 environment::pageCacheId,
                 metadata.image().cluster().broker(config.nodeId()),
                 missing.lacksTrustedRecords(),
                 abandons);
-        var logEnds = parts.add(new LogEndReporter(registration, partitions(), intact, controller, timer, readers));
-        metadata.listen(parts.add(metadataPublisher(incarnationId, position, logEnds)));
-        parts.add(() -> environment.await(
+        var logEnds = started.add(new LogEndReporter(registration, partitions(), intact, controller, timer, readers));
+        metadata.listen(started.add(metadataPublisher(incarnationId, position, logEnds)));
+        started.add(() -> environment.await(
                 lifecycle.stop(), SHUTDOWN_WAIT_MS + partitions().all().size() / ELECTIONS_PER_MS));
-        parts.add(() -> environment.await(handOver(), 2 * SHUTDOWN_WAIT_MS));
+        started.add(() -> environment.await(handOver(), 2 * SHUTDOWN_WAIT_MS));
         return lifecycle.start().thenCompose(cluster()::applied);
     }
 
@@ -251,21 +222,22 @@ public final class BrokerServer implements AutoCloseable {
         return new MetadataPublisher(List.of(
                 position::apply,
                 new Cordons(config.nodeId(), nodeConfig, logs, lifecycle::sendHeartbeat)::apply,
-                replicas.plannedMoves()::apply,
-                new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig, tier::manager)::apply,
-                tier::apply,
-                replicas.throttles(),
-                groups.coordinator()::apply,
-                share::apply,
+                parts.replicas().plannedMoves()::apply,
+                new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig, parts.tier()::manager)
+                        ::apply,
+                parts.tier()::apply,
+                parts.replicas().throttles(),
+                parts.groups().coordinator()::apply,
+                parts.share()::apply,
                 cluster()::apply,
-                mirror::apply,
+                parts.mirror()::apply,
                 lifecycle::apply,
                 logEnds::apply,
                 diskReporter::apply,
                 new ChangeLogger()::apply,
                 new StateChangeLog(config.nodeId())::apply,
                 new ElectionMetrics(telemetry)::apply,
-                replicas::configureCompaction,
+                parts.replicas()::configureCompaction,
                 change ->
                         environment.maxConnections(nodeConfig.at(change.after()).intValue("max.connections")),
                 settingsReport::apply));
@@ -289,17 +261,14 @@ public final class BrokerServer implements AutoCloseable {
         logs.whenDirectoryFails(() -> environment.readThreads().execute(lifecycle::sendHeartbeat));
         fullDisks.watch();
         diskReporter.start();
-        replicas.serve();
-        tier.serve();
-        backups.serve();
+        parts.all().forEach(BrokerPart::serve);
         environment.serve(handlers, logs.maxOpenFiles() - logs.openFiles());
         serving = true;
-        transactions.serve();
     }
 
     /** The replicas of this broker; null until {@link #join} has created them. */
     public Partitions partitions() {
-        return replicas == null ? null : replicas.partitions();
+        return parts == null ? null : parts.replicas().partitions();
     }
 
     /** The logs of this broker; null until {@link #join} has opened them. */
@@ -309,12 +278,12 @@ public final class BrokerServer implements AutoCloseable {
 
     /** Share state and dead letters. Precondition: {@link #join} was called. */
     SharePart share() {
-        return share;
+        return parts.share();
     }
 
     /** The metadata that this broker shows to clients. Precondition: {@link #join} was called. */
     Cluster cluster() {
-        return replicas.cluster();
+        return parts.replicas().cluster();
     }
 
     /**
@@ -333,12 +302,7 @@ public final class BrokerServer implements AutoCloseable {
     /** Precondition: {@link #serve} has returned. */
     void registerMetrics() {
         AdminEndpoints.gauges(telemetry, partitions(), environment::connectionCount, () -> serving);
-        replicas.registerMetrics();
-        groups.registerMetrics();
-        transactions.registerMetrics();
-        share.registerMetrics();
-        shareFetch.registerMetrics();
-        tier.registerMetrics();
+        parts.all().forEach(BrokerPart::registerMetrics);
     }
 
     /** Answers the admin endpoints from now on. Precondition: {@link #serve} has returned. */
@@ -348,13 +312,13 @@ public final class BrokerServer implements AutoCloseable {
                 logs,
                 logs.offline(),
                 partitions(),
-                replicas.cluster(),
+                parts.replicas().cluster(),
                 lifecycle,
                 () -> serving,
-                tier::trouble,
+                parts.tier()::trouble,
                 !config.isSecured());
         var pages = new WebPageEntrance(
-                new GroupPages(groups.coordinator()),
+                new GroupPages(parts.groups().coordinator()),
                 () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));
         var catchUp = new CatchUp(config.nodeId(), !config.isSecured());
         status.started(
@@ -400,7 +364,7 @@ public final class BrokerServer implements AutoCloseable {
             LOG.info("[BrokerServer id={}] shutting down", config.nodeId());
         }
         serving = false;
-        parts.close();
+        started.close();
         if (lifecycle != null) {
             logs.brokerEpoch(lifecycle.epoch());
         }

@@ -13,23 +13,31 @@ import io.barnabas.broker.request.Handler;
 import org.slf4j.LoggerFactory;
 
 /** Puts client telemetry together. Without an endpoint it has no handlers, so that clients do not collect metrics. */
-final class ClientMetricsPart {
-    private ClientMetricsPart() {}
+final class ClientMetricsPart implements BrokerPart {
+    private final BrokerContext context;
+    private final Cluster cluster;
+    private OtlpExporter exporter;
 
-    static List<Handler<?>> handlers(BrokerContext context, Cluster cluster, StartedParts parts) {
+    ClientMetricsPart(BrokerContext context, Cluster cluster) {
+        this.context = context;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         var url = OtlpUrl.of(context.config());
         if (url.isEmpty()) {
             return List.of();
         }
         LoggerFactory.getLogger(ClientMetricsPart.class).info("The metrics of clients go to {}", url.get());
         var environment = context.environment();
-        var exporter = parts.add(new OtlpExporter(
+        exporter = new OtlpExporter(
                 new HttpEndpoint(url.get()),
                 environment.threads(),
                 environment.timer(),
                 environment.clock(),
                 () -> Integer.toUnsignedLong(environment.newId().hashCode()) / 0x1p32,
-                context.telemetry()));
+                context.telemetry());
         var metrics = new ClientMetrics(
                 context.config(),
                 () -> cluster.image().configs(),
@@ -38,5 +46,12 @@ final class ClientMetricsPart {
                 exporter::offer);
         context.telemetry().declareFixed(metrics::listMetrics);
         return List.of(new GetTelemetrySubscriptionsHandler(metrics), new PushTelemetryHandler(metrics));
+    }
+
+    @Override
+    public void close() {
+        if (exporter != null) {
+            exporter.close();
+        }
     }
 }

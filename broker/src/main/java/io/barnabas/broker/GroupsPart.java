@@ -2,7 +2,6 @@ package io.barnabas.broker;
 
 import java.util.List;
 
-import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -17,16 +16,14 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.telemetry.TrafficHistory;
-import io.barnabas.broker.transactions.PartitionVerifier;
 
 /** The part of a broker that coordinates groups. */
-final class GroupsPart {
+final class GroupsPart implements BrokerPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final GroupCoordinator coordinator;
     private final RegexSubscriptions regexes;
     private final ShareStates shareStates;
-    private final ShareGroupsPart shareGroups;
 
     GroupsPart(BrokerContext context, ReplicasPart replicas, ShareStates shareStates) {
         this.context = context;
@@ -44,7 +41,6 @@ final class GroupsPart {
                 environment::newId);
         regexes = new RegexSubscriptions(coordinator, environment.patterns());
         coordinator.onEffect(RegexesWanted.class, regexes::resolve);
-        shareGroups = new ShareGroupsPart(context, replicas, coordinator, shareStates);
         // Not with the metrics, which are registered only when somebody asks for them.
         context.telemetry().keepHistory().lagFrom(this::totalLag);
     }
@@ -53,16 +49,14 @@ final class GroupsPart {
         return coordinator;
     }
 
-    List<Handler<?>> shareHandlers() {
-        return shareGroups.handlers();
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
+        var commits = new TransactionalCommits(coordinator, replicas.partitions(), shared.verifier());
+        return GroupHandlers.all(coordinator, replicas.cluster(), shared.autoTopics(), commits, regexes);
     }
 
-    List<Handler<?>> handlers(PartitionVerifier verifier, AutoTopics autoTopics) {
-        var commits = new TransactionalCommits(coordinator, replicas.partitions(), verifier);
-        return GroupHandlers.all(coordinator, replicas.cluster(), autoTopics, commits, regexes);
-    }
-
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         context.telemetry().declareFixed(new GroupFamilies(coordinator));
         PoolGauges.register(context.telemetry(), coordinator.pools());
         if (maxLagSeries() > 0) {

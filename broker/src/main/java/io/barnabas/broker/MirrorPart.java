@@ -1,5 +1,6 @@
 package io.barnabas.broker;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 
@@ -15,24 +16,23 @@ import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MirrorSource;
 
 /** The part of a broker that copies the topics of another cluster. */
-final class MirrorPart {
+final class MirrorPart implements BrokerPart {
     private final BrokerContext context;
     private final MirrorManager mirrors;
     /** They come with the first mirror, so that other brokers pay nothing for them. */
     private final AtomicBoolean hasMetrics = new AtomicBoolean();
 
-    /** Adds to {@code started} what must be closed. */
-    MirrorPart(BrokerContext context, ReplicasPart replicas, StartedParts started) {
+    MirrorPart(BrokerContext context, ReplicasPart replicas) {
         this.context = context;
         var environment = context.environment();
-        mirrors = started.add(new MirrorManager(new MirrorContext(
+        mirrors = new MirrorManager(new MirrorContext(
                 replicas.cluster(),
                 replicas.partitions(),
                 context.controller(),
                 this::connect,
                 environment.timer(),
                 environment.clock(),
-                context.config().longValue("replica.lag.time.max.ms"))));
+                context.config().longValue("replica.lag.time.max.ms")));
     }
 
     private Peers connect(MirrorSource source, IntFunction<HostPort> addresses) {
@@ -45,12 +45,17 @@ final class MirrorPart {
         return context.environment().connectToSource(access, addresses);
     }
 
-    /** DescribeMirror, which ApiVersions does not list. */
-    Handler<?> handler() {
-        return new DescribeMirrorHandler(mirrors::describe);
+    @Override
+    public List<Handler<?>> unlistedHandlers(HandlerContext shared) {
+        return List.of(new DescribeMirrorHandler(mirrors::describe));
     }
 
     void apply(MetadataChange change) {
         mirrors.apply(change);
+    }
+
+    @Override
+    public void close() {
+        mirrors.close();
     }
 }

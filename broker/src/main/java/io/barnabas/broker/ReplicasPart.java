@@ -41,13 +41,12 @@ import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.telemetry.TimeHistogram;
-import io.barnabas.broker.transactions.PartitionVerifier;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.storage.store.LogStore;
 
 /** The part of a broker that keeps its replicas: it writes, reads, copies, moves and cleans their logs. */
-final class ReplicasPart {
+final class ReplicasPart implements BrokerPart {
     private static final long FLUSH_CHECK_MS = 1_000;
 
     private final TimeHistogram flushes = new TimeHistogram();
@@ -123,7 +122,8 @@ final class ReplicasPart {
     }
 
     /** The APIs that write, read, describe and move logs. */
-    List<Handler<?>> handlers(PartitionVerifier verifier) {
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         var environment = context.environment();
         var timer = environment.timer();
         var clock = environment.clock();
@@ -139,7 +139,7 @@ final class ReplicasPart {
                 new ProduceHandler(
                         partitions,
                         cluster,
-                        verifier,
+                        shared.verifier(),
                         timer,
                         clock,
                         config.intValue("add.partitions.to.txn.retry.backoff.ms"),
@@ -184,14 +184,16 @@ final class ReplicasPart {
     }
 
     /** Tells the controller in which directories the replicas are, and continues their moves. */
-    void serve() {
+    @Override
+    public void serve() {
         logs.directories().forEach(directory -> directory.flushTimes().reportTo(flushes::record));
         partitions.onNewLog(assignments::reportNew);
         assignments.reportDifferences(logs);
         moves.resume();
     }
 
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         context.telemetry().source(new ExporterFamilies(cluster, config.interBrokerListenerName()));
         if (!config.booleanValue("admin.metrics.kafka.exporter.enable")) {
             context.telemetry().hideOnPage(ExporterFamilies::isOfKafkaExporter);

@@ -24,7 +24,7 @@ import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.dir.LogDirectory;
 
 /** The part of a broker that hands out the records of its partitions to share groups. */
-final class ShareFetchPart {
+final class ShareFetchPart implements BrokerPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final DeadLetters letters;
@@ -76,7 +76,8 @@ final class ShareFetchPart {
                 letters.enabledFor(groupId));
     }
 
-    List<Handler<?>> handlers() {
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         var requests = new ShareRequests(
                 replicas.cluster(),
                 new GroupTypes(context.config()),
@@ -94,7 +95,8 @@ final class ShareFetchPart {
         return shares.snapshots();
     }
 
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         var cache = BeanType.server("ShareSessionCache");
         var telemetry = context.telemetry();
         telemetry.series(cache.intGauge("ShareSessionsCount", "Open share sessions"), sessions::count);

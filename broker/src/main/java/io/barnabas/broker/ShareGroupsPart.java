@@ -17,7 +17,7 @@ import io.barnabas.broker.share.groups.StateCalls;
 import io.barnabas.broker.share.state.ShareStates;
 
 /** The part of a broker that adds share groups to the group coordinator. */
-final class ShareGroupsPart {
+final class ShareGroupsPart implements BrokerPart {
     private final List<Handler<?>> handlers;
 
     ShareGroupsPart(BrokerContext context, ReplicasPart replicas, GroupCoordinator coordinator, ShareStates states) {
@@ -41,7 +41,8 @@ final class ShareGroupsPart {
                 values.intValue("share.assignment.interval.ms"));
     }
 
-    List<Handler<?>> handlers() {
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         return handlers;
     }
 }

@@ -22,7 +22,7 @@ import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.protocol.TopicPartition;
 
 /** The part of a broker that stores the state of share partitions, and writes their dead letters. */
-final class SharePart {
+final class SharePart implements BrokerPart {
     private final BrokerContext context;
     private final ShareCoordinator coordinator;
     private final ShareStates states;
@@ -75,11 +75,13 @@ final class SharePart {
         letters.apply(change);
     }
 
-    List<Handler<?>> handlers() {
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         return ShareStateHandlers.all(coordinator);
     }
 
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         context.telemetry().declare(coordinator::listMetrics);
         PoolGauges.register(context.telemetry(), coordinator.pools());
         letters.registerMetrics(context.telemetry());

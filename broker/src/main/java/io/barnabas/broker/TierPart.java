@@ -5,9 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.backup.SweepProtection;
+import io.barnabas.broker.handler.cluster.DescribeTieringHandler;
 import io.barnabas.broker.objectstore.ObjectStores;
 import io.barnabas.broker.objectstore.RoutedStore;
 import io.barnabas.broker.partition.TieredReplica;
+import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.tier.MissingStore;
 import io.barnabas.broker.tier.StoreProblems;
 import io.barnabas.broker.tier.StoreTrouble;
@@ -26,7 +28,7 @@ import io.barnabas.storage.remote.IndexCache;
 import io.barnabas.storage.store.LogStore;
 
 /** The part of a broker that tiers logs. Without a store or a tiered replica, it creates nothing. */
-final class TierPart implements AutoCloseable {
+final class TierPart implements BrokerPart {
     private static final long INDEX_HEAP_BYTES = Math.min(64 << 20, HeapShare.TIER_INDEXES.bytes());
 
     private final BrokerContext context;
@@ -80,14 +82,21 @@ final class TierPart implements AutoCloseable {
                 () -> context.image().get().tiers().storeName());
     }
 
+    @Override
+    public List<Handler<?>> unlistedHandlers(HandlerContext shared) {
+        return List.of(new DescribeTieringHandler(this::existing, this::capacity));
+    }
+
     /** Checks the store, if there is one. */
-    void serve() {
+    @Override
+    public void serve() {
         if (context.config().value("remote.store.url") != null) {
             manager();
         }
     }
 
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         context.telemetry().declare(sink -> existing().map(TierSeries::new).ifPresent(series -> series.list(sink)));
         context.telemetry().source(() -> existing()
                 .map(TierSeries::new)

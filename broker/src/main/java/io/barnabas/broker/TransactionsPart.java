@@ -19,7 +19,7 @@ import io.barnabas.broker.transactions.TransactionFamilies;
 import io.barnabas.protocol.message.AllocateProducerIdsRequest;
 
 /** The part of a broker that gives out producer ids, coordinates transactions and writes their markers. */
-final class TransactionsPart {
+final class TransactionsPart implements BrokerPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final GroupCoordinator groups;
@@ -71,7 +71,8 @@ final class TransactionsPart {
         return verifier;
     }
 
-    List<Handler<?>> handlers() {
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
         return TransactionHandlers.all(
                 coordinator,
                 markers,
@@ -84,7 +85,8 @@ final class TransactionsPart {
     }
 
     /** Starts to look for hanging transactions. */
-    void serve() {
+    @Override
+    public void serve() {
         var environment = context.environment();
         // The log suggests commands with this address.
         var listener = environment.advertisedListeners().get(0);
@@ -94,8 +96,8 @@ final class TransactionsPart {
         hanging.start();
     }
 
-    /** Precondition: {@link #serve} was called. */
-    void registerMetrics() {
+    @Override
+    public void registerMetrics() {
         var telemetry = context.telemetry();
         telemetry.series(
                 BeanType.REPLICA_MANAGER.intGauge(

@@ -1,14 +1,11 @@
 package io.barnabas.broker;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -18,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The dependency rules of the broker module. */
 class BrokerArchitectureTest {
@@ -36,36 +34,16 @@ class BrokerArchitectureTest {
         slices().matching("io.barnabas.(**)").should().beFreeOfCycles().check(classes);
     }
 
-    /** Packages without a cycle can still form a circle of folders. */
-    @Test
-    void firstLevelPackagesHaveNoCycles() {
-        slices().matching("io.barnabas.broker.(*)..").should().beFreeOfCycles().check(classes);
-    }
-
+    /** The table in architecture.md is the rule: no package uses a higher row, and its entries form no cycle. */
     @Test
     void packagesFormTheLayersThatTheArchitectureShows() throws IOException {
-        var page = Files.readString(Path.of("../docs/internals/architecture.md"));
-        var section = page.substring(page.indexOf("## Layers of the server"), page.indexOf("## Threads"));
-        var above = new ArrayList<>(List.of("io.barnabas.broker"));
-        var row = Pattern.compile("\\| `(.*)` \\|").matcher(section);
-        while (row.find()) {
-            var layer = Stream.of(row.group(1).split("`, `", -1))
-                    .map(name -> "io.barnabas.broker." + name + "..")
-                    .toList();
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(layer.toArray(String[]::new))
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(above.toArray(String[]::new))
-                    .check(classes);
-            above.addAll(layer);
-        }
-        noClasses()
-                .should()
-                .resideOutsideOfPackages(above.toArray(String[]::new))
-                .because("architecture.md must give each package a layer")
-                .check(classes);
+        var layers = new LayerTable(Path.of("../docs/internals/architecture.md"));
+        var upward = classes.stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(layers::leadsUpward)
+                .map(Dependency::getDescription);
+        assertEquals(List.of(), upward.toList());
+        slices().assignedFrom(layers).should().beFreeOfCycles().check(classes);
     }
 
     @Test
@@ -97,7 +75,7 @@ class BrokerArchitectureTest {
     void theBrokerServerUsesItsEnvironmentOnly() {
         noClasses()
                 .that()
-                .haveNameMatching(".*\\.(BrokerServer|BrokerContext|[A-Za-z]+Part)")
+                .haveNameMatching(".*\\.(BrokerServer|BrokerContext|BrokerParts|[A-Za-z]+Part)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("..broker.network..")
@@ -117,18 +95,13 @@ class BrokerArchitectureTest {
     }
 
     @Test
-    void theNetworkDependsOnHandlersOnly() {
+    void theNetworkKnowsNeitherLogsNorMetadata() {
         noClasses()
                 .that()
                 .resideInAPackage("..broker.network..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.barnabas.storage..",
-                        "io.barnabas.metadata..",
-                        "..broker.partition..",
-                        "..broker.coordinator..",
-                        "..broker.controlplane..")
+                .resideInAnyPackage("io.barnabas.storage..", "io.barnabas.metadata..")
                 .check(classes);
     }
 
@@ -145,19 +118,13 @@ class BrokerArchitectureTest {
     }
 
     @Test
-    void partitionsDoNotDependOnHigherLayers() {
+    void partitionsKnowNeitherRequestsNorMetadata() {
         noClasses()
                 .that()
                 .resideInAPackage("..broker.partition..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "..broker.network..",
-                        "..broker.handler..",
-                        "..broker.request..",
-                        "..broker.controlplane..",
-                        "..broker.coordinator..",
-                        "io.barnabas.metadata..")
+                .resideInAnyPackage("..broker.network..", "..broker.request..", "io.barnabas.metadata..")
                 .check(classes);
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
  * @param required whether the key must be set, because it has no default
  * @param internal whether DescribeConfigs lists the key only if it is set
  * @param own whether this is a key of Barnabas that Kafka does not have
+ * @param specialValues what -1, 0, the empty text and the largest value do, in the words of {@code configs.tsv}
+ * @param description the text for the manual; empty if Kafka's documentation applies
  */
 public record ConfigDefinition(
         String name,
@@ -19,7 +21,10 @@ public record ConfigDefinition(
         String constraintText,
         UpdateMode updateMode,
         boolean internal,
-        boolean own) {
+        boolean own,
+        KeyEffect effect,
+        String specialValues,
+        String description) {
 
     public boolean sensitive() {
         return type == ConfigType.PASSWORD;
@@ -74,6 +79,9 @@ public record ConfigDefinition(
                     default -> UpdateMode.READ_ONLY;
                 },
                 cells[6].equals("internal"),
-                cells[6].equals("own"));
+                cells[6].equals("own"),
+                KeyEffect.valueOf(cells[7]),
+                cells.length > 8 ? cells[8] : "",
+                cells.length > 9 ? cells[9] : "");
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 import io.barnabas.broker.text.Spelling;
@@ -85,6 +86,19 @@ public final class ConfigTable {
             all.add(rows.get(name).definition());
         }
         return all;
+    }
+
+    /** The effect of a key; an unknown one has none. */
+    public KeyEffect effectOf(String name) {
+        var row = rows.get(name);
+        return row == null ? KeyEffect.NONE : row.definition().effect();
+    }
+
+    /** The names of the keys that a node acts on. This parses all rows, so a start should not call it. */
+    public Set<String> usedNames() {
+        var names = new TreeSet<>(rows.keySet());
+        names.removeIf(name -> !effectOf(name).isUsed());
+        return names;
     }
 
     /** The known name that is most similar to a mistyped one. */

@@ -244,8 +244,7 @@ class BrokerConfigTest {
     }
 
     @Test
-    void everyEffectiveKeyAndEveryDefaultOfTheTableIsSound() {
-        EffectiveKeys.BROKER.forEach(key -> assertTrue(ConfigTable.BROKER.contains(key), key));
+    void everyDefaultOfTheTableIsSound() {
         for (var table : List.of(
                 ConfigTable.BROKER,
                 ConfigTable.BROKER_DYNAMIC_ONLY,

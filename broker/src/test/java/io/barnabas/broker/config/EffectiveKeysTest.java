@@ -9,8 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Checks that the code reads each key in {@link EffectiveKeys}: by its own name, or by the name of the topic key whose
+ * Checks that the code reads each key that has an effect: by its own name, or by the name of the topic key whose
  * default it is.
  */
 class EffectiveKeysTest {
@@ -26,25 +29,49 @@ class EffectiveKeysTest {
     private static final Set<String> TABLES =
             Set.of("EffectiveKeys.java", "ConfigSynonyms.java", "ConfigChecks.java", "DynamicConfigs.java");
 
+    private static final Map<String, Set<ConfigType>> TYPES_BY_READER = Map.of(
+            "intValue", Set.of(ConfigType.SHORT, ConfigType.INT),
+            "longValue", Set.of(ConfigType.SHORT, ConfigType.INT, ConfigType.LONG),
+            "booleanValue", Set.of(ConfigType.BOOLEAN),
+            "list", Set.of(ConfigType.LIST),
+            "value", Set.of(ConfigType.values()));
+
     @Test
     void everyEffectiveKeyIsReadSomewhere() throws IOException {
         var sources = sources();
         // To search all sources for each part of each key would take seconds.
         var quoted = new HashSet<>(List.of(sources.split("\"", -1)));
         var idle = new ArrayList<String>();
-        for (var key : EffectiveKeys.BROKER) {
-            assertTrue(ConfigTable.BROKER.contains(key), key);
+        for (var key : ConfigTable.BROKER.usedNames()) {
             if (!isNamedIn(quoted, key)
                     && !isReadForGroups(sources, key)
                     && topicKeys(key).stream().noneMatch(topicKey -> sources.contains('"' + topicKey + '"'))) {
                 idle.add(key);
             }
         }
-        for (var key : EffectiveKeys.RUN_TIME_ONLY) {
-            assertTrue(ConfigTable.BROKER_DYNAMIC_ONLY.contains(key), key);
+        for (var key : ConfigTable.BROKER_DYNAMIC_ONLY.usedNames()) {
             assertTrue(sources.contains('"' + key + '"'), key);
         }
         assertEquals(List.of(), idle);
+    }
+
+    /** Keys are strings, so the compiler does not see a mistyped name or a wrong type. */
+    @Test
+    void everyKeyThatIsReadExistsWithThatType() throws IOException {
+        var reads = Pattern.compile(
+                        "\\b(" + String.join("|", TYPES_BY_READER.keySet()) + ")\\(\\s*\"([a-z0-9]+\\.[a-z0-9.]+)\"\\)")
+                .matcher(sources())
+                .results()
+                .toList();
+        assertTrue(reads.size() > 100, "the readers of configs have other names now");
+        var wrong = reads.stream().filter(read -> !hasKey(read.group(2), TYPES_BY_READER.get(read.group(1))));
+        assertEquals(List.of(), wrong.map(MatchResult::group).toList());
+    }
+
+    private static boolean hasKey(String name, Set<ConfigType> types) {
+        return Stream.of(ConfigTable.BROKER, ConfigTable.BROKER_DYNAMIC_ONLY, ConfigTable.TOPIC, ConfigTable.GROUP)
+                .flatMap(table -> table.find(name).stream())
+                .anyMatch(key -> types.contains(key.type()));
     }
 
     @Test
@@ -56,7 +83,7 @@ class EffectiveKeysTest {
                 "controller.listener.names", "CONTROLLER",
                 "listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093"));
         var refused = new ArrayList<String>();
-        for (var name : EffectiveKeys.BROKER) {
+        for (var name : ConfigTable.BROKER.usedNames()) {
             var key = ConfigTable.BROKER.get(name);
             if (key.dynamic() && !EffectiveKeys.needsRestart(name)) {
                 var value = key.defaultText() == null ? "1" : key.defaultText();

@@ -102,7 +102,7 @@ class TopicKeysTest {
         var accounted = new TreeSet<>(SHOWN_BY.keySet());
         accounted.addAll(WITHOUT_EFFECT);
         assertEquals(new TreeSet<>(ConfigTable.TOPIC.names()), accounted);
-        assertEquals(new HashSet<>(SHOWN_BY.keySet()), EffectiveKeys.TOPIC);
+        assertEquals(new HashSet<>(SHOWN_BY.keySet()), ConfigTable.TOPIC.usedNames());
         for (var key : ConfigTable.TOPIC.all()) {
             var idle = EffectiveKeys.idle(Map.of(key.name(), another(key)));
             assertEquals(WITHOUT_EFFECT.contains(key.name()) ? List.of(key.name()) : List.of(), idle);

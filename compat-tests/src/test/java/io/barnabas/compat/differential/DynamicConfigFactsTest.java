@@ -226,7 +226,7 @@ class DynamicConfigFactsTest {
             // listener uses them.
             if (key.own()
                     || key.type() == ConfigType.CLASS
-                    || !EffectiveKeys.BROKER.contains(key.name())
+                    || !key.effect().isUsed()
                     || Set.of("group.consumer.assignors", "replica.selector.class")
                             .contains(key.name())) {
                 continue;

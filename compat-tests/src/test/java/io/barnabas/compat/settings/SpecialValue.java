@@ -1,8 +1,5 @@
 package io.barnabas.compat.settings;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +7,7 @@ import io.barnabas.broker.config.ConfigDefinition;
 import io.barnabas.broker.config.ConfigTable;
 
 /**
- * A cell of {@code special-values.txt}.
+ * One of the special values that {@code configs.tsv} gives a key.
  *
  * @param text null if the key has no such value
  */
@@ -19,16 +16,16 @@ record SpecialValue(String scope, ConfigDefinition key, String column, String te
 
     static List<SpecialValue> all() {
         var all = new ArrayList<SpecialValue>();
-        try (var in = SpecialValue.class.getResourceAsStream("/special-values.txt")) {
-            for (var line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", 0)) {
-                var cells = line.split(" +", 0);
-                for (int i = 0; i < COLUMNS.size() && !line.startsWith("#"); i++) {
-                    var key = table(cells[0]).get(cells[1]);
-                    all.add(new SpecialValue(cells[0], key, COLUMNS.get(i), text(key, COLUMNS.get(i)), cells[2 + i]));
+        for (var scope : List.of("broker", "broker-dynamic", "topic", "group")) {
+            for (var key : table(scope).all()) {
+                if (key.specialValues().isEmpty()) {
+                    continue;
+                }
+                var meanings = key.specialValues().split(" ", 0);
+                for (int i = 0; i < COLUMNS.size(); i++) {
+                    all.add(new SpecialValue(scope, key, COLUMNS.get(i), text(key, COLUMNS.get(i)), meanings[i]));
                 }
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return all;
     }

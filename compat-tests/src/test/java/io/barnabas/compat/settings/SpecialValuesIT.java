@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Runs nodes with the values of {@code special-values.txt}. With {@code -Dproduct=APACHE_KAFKA} it checks the table
+ * Runs nodes with the special values of {@code configs.tsv}. With {@code -Dproduct=APACHE_KAFKA} it checks the table
  * against Kafka, and {@code -Dkey=REGEX} selects the keys that are tried one by one.
  */
 @Tag("long")

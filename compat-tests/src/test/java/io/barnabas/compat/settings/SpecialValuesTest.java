@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The part of {@code special-values.txt} that needs no running broker. */
+/** Checks the special values of {@code configs.tsv}, as far as that needs no running broker. */
 class SpecialValuesTest {
     private static final Map<String, String> NODE = Map.of(
             "process.roles", "broker,controller",
@@ -37,9 +37,9 @@ class SpecialValuesTest {
 
     @Test
     void everyKeyWithAnEffectHasARow() {
-        assertEquals(Set.of(), missing("broker", EffectiveKeys.BROKER));
-        assertEquals(Set.of(), missing("broker-dynamic", EffectiveKeys.RUN_TIME_ONLY));
-        assertEquals(Set.of(), missing("topic", EffectiveKeys.TOPIC));
+        assertEquals(Set.of(), missing("broker", ConfigTable.BROKER.usedNames()));
+        assertEquals(Set.of(), missing("broker-dynamic", ConfigTable.BROKER_DYNAMIC_ONLY.usedNames()));
+        assertEquals(Set.of(), missing("topic", ConfigTable.TOPIC.usedNames()));
         var ofGroups = new TreeSet<>(ConfigTable.GROUP.names());
         ofGroups.removeIf(name -> !EffectiveKeys.isEffective("group." + name));
         assertEquals(Set.of(), missing("group", ofGroups));

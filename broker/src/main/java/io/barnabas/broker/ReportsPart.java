@@ -1,0 +1,48 @@
+package io.barnabas.broker;
+
+import java.util.List;
+
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.handler.cluster.DoctorReports;
+import io.barnabas.broker.handler.cluster.NodeReportHandler;
+import io.barnabas.broker.handler.cluster.ShareReports;
+import io.barnabas.broker.handler.cluster.StrayLogsHandler;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.storage.store.LogStore;
+
+/** The part of a broker that reports its state to commands such as {@code barnabas doctor}. */
+final class ReportsPart implements BrokerPart {
+    private final List<Handler<?>> handlers;
+
+    ReportsPart(
+            BrokerContext context,
+            LogStore logs,
+            Cluster cluster,
+            GroupsPart groups,
+            TransactionsPart transactions,
+            ShareFetchPart shareFetch) {
+        var clock = context.environment().clock();
+        var strays = new StrayLogsHandler(logs, context.environment().readThreads());
+        var reports = new NodeReportHandler(
+                context.telemetry(),
+                groups.coordinator().rebalances(),
+                new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
+                new DoctorReports(
+                        context.telemetry(),
+                        context.config(),
+                        logs,
+                        context.stateBudget(),
+                        groups.coordinator(),
+                        transactions.coordinator()),
+                context.controller(),
+                strays::count,
+                () -> Build.read().version(),
+                clock::nanoTime);
+        handlers = List.of(reports, strays);
+    }
+
+    @Override
+    public List<Handler<?>> unlistedHandlers(HandlerContext shared) {
+        return handlers;
+    }
+}
