@@ -3,33 +3,50 @@ package io.barnabas.broker.http;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
+import javax.net.ssl.SSLSession;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
- * A request to the admin port. Only the body of a form is read.
+ * An HTTP request.
  *
  * @param protocol {@code HTTP/1.0} or {@code HTTP/1.1}
  * @param headers the first value of each, by a name in any case
- * @param form with its escapes; empty if there is none
+ * @param body empty if there is none, or if the route takes none
  */
 public record HttpCall(
-        InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers, String form) {
+        InetSocketAddress from,
+        Optional<SSLSession> tls,
+        String method,
+        URI uri,
+        String protocol,
+        Map<String, String> headers,
+        Map<String, String> pathParameters,
+        ByteBuffer body) {
     /** Forms are read only below this path, so that other requests keep none while they wait. */
     public static final String FORMS_PATH = "/api/actions/";
 
     static final int MAX_FORM_BYTES = 1 << 20;
     static final int MAX_HEADERS = 200;
 
+    private static final Pattern AMPERSAND = Pattern.compile("&");
     private static final String TOKEN = "[-!#$%&'*+.^_`|~0-9A-Za-z]++";
     private static final Pattern REQUEST_LINE = Pattern.compile("(" + TOKEN + ") ([^\\x00-\\x20]++) (HTTP/1\\.[01])");
     private static final Pattern HEADER = Pattern.compile("(" + TOKEN + "):([^\\x00\\r]*+)");
     private static final Pattern LINE_END = Pattern.compile("\r?\n");
 
     public HttpCall(InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers) {
-        this(from, method, uri, protocol, headers, "");
+        this(from, Optional.empty(), method, uri, protocol, headers, Map.of(), ByteBuffer.allocate(0));
     }
 
     /**
@@ -96,8 +113,37 @@ public record HttpCall(
         return Integer.parseInt(length);
     }
 
-    HttpCall withForm(String body) {
-        return new HttpCall(from, method, uri, protocol, headers, body);
+    /** The decoded segment that {@code {name}} in the route's path has matched; null if the path has no such name. */
+    public String pathParameter(String name) {
+        return pathParameters.get(name);
+    }
+
+    /** The decoded values of a query parameter, in their order. One without {@code =} has the empty value. */
+    public List<String> query(String name) {
+        return AMPERSAND
+                .splitAsStream(Objects.toString(uri.getRawQuery(), ""))
+                .map(pair -> pair.split("=", 2))
+                .filter(pair -> URLDecoder.decode(pair[0], UTF_8).equals(name))
+                .map(pair -> pair.length == 2 ? URLDecoder.decode(pair[1], UTF_8) : "")
+                .toList();
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return body.duplicate();
+    }
+
+    /** The body as UTF-8. Malformed bytes become U+FFFD. */
+    public String bodyText() {
+        return new String(body.array(), body.arrayOffset() + body.position(), body.remaining(), UTF_8);
+    }
+
+    public HttpCall withBody(byte[] bytes) {
+        return new HttpCall(from, tls, method, uri, protocol, headers, pathParameters, ByteBuffer.wrap(bytes));
+    }
+
+    HttpCall withPathParameters(Map<String, String> parameters) {
+        return new HttpCall(from, tls, method, uri, protocol, headers, parameters, body);
     }
 
     public boolean isHead() {

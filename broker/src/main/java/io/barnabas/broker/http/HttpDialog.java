@@ -64,7 +64,7 @@ final class HttpDialog {
         try {
             var head = readHead();
             call = HttpCall.parse(head, (InetSocketAddress) socket.getRemoteSocketAddress());
-            call = call.withForm(readForm(call.formBytes(), head.length()));
+            call = call.withBody(readForm(call.formBytes(), head.length()).getBytes(UTF_8));
         } catch (IllegalArgumentException e) {
             send(HttpReply.text(400, e.getMessage()), true, true);
             return false;

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.Map;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A complete response of the admin port. The server adds the length, and leaves the body out for HEAD. */
+/** A complete response. The server adds the length, and leaves the body out for HEAD. */
 public final class HttpReply {
     private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
@@ -42,7 +43,15 @@ public final class HttpReply {
         return this;
     }
 
-    ByteBuffer body() {
+    public int status() {
+        return status;
+    }
+
+    public Map<String, String> headers() {
+        return Collections.unmodifiableMap(headers);
+    }
+
+    public ByteBuffer body() {
         return body.duplicate();
     }
 

@@ -28,8 +28,8 @@ final class ActionAttempts {
             return action.get();
         }
         // With the whole form in the key, another change never passes for done.
-        var key = UUID.nameUUIDFromBytes(
-                String.join("\n", visitor, call.uri().getPath(), call.form()).getBytes(UTF_8));
+        var key = UUID.nameUUIDFromBytes(String.join("\n", visitor, call.uri().getPath(), call.bodyText())
+                .getBytes(UTF_8));
         var outcome = new CompletableFuture<Supplier<Object>>();
         var earlier = register(key, outcome);
         if (earlier != null) {

@@ -246,7 +246,7 @@ public final class WebPage {
         var afterTurn = new AtomicReference<Supplier<Object>>();
         var reply = inTurn(call, () -> {
             var visitor = visitors.admit(call);
-            var form = Parameters.parse(call.form(), site.nodeId(), false).with(schemas);
+            var form = Parameters.parse(call.bodyText(), site.nodeId(), false).with(schemas);
             Supplier<Object> action = () -> attempts.once(call, visitor.name(), form, () -> {
                 try (var client = site.connect(visitor.security())) {
                     return PageActions.run(call, visitor.name(), form, client);
