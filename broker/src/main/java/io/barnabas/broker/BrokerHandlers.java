@@ -12,6 +12,7 @@ import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
 import io.barnabas.broker.handler.cluster.DescribeMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
+import io.barnabas.broker.handler.cluster.SchemaTopicHandler;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -65,6 +66,7 @@ final class BrokerHandlers {
         handlers.add(new UnregisterBrokerHandler(forwarding::forward));
         handlers.add(new UnregisterControllerHandler(forwarding::forward));
         handlers.add(new AlterMirrorHandler(forwarding::forward));
+        handlers.add(new SchemaTopicHandler(forwarding::forward));
         handlers.add(new AddRaftVoterHandler(forwarding::forward));
         handlers.add(new RemoveRaftVoterHandler(forwarding::forward));
         handlers.addAll(ConfigHandlers.ofBroker(

@@ -23,6 +23,7 @@ import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.Observers;
 import io.barnabas.broker.handler.cluster.QuorumDescription;
 import io.barnabas.broker.handler.cluster.RestoreTopicHandler;
+import io.barnabas.broker.handler.cluster.SchemaTopicHandler;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -133,6 +134,8 @@ final class ControllerHandlers {
                 request, clock.nowMs(), context.principal().text())));
         handlers.add(new DescribeMoveJobHandler(call(balance::describeJob)));
         handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
+        handlers.add(new SchemaTopicHandler((context, request) ->
+                controller.schemaTopic(request, context.principal().text())));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(
                 request, clock.nowMs(), context.principal().text())));

@@ -93,7 +93,7 @@ final class LeaderReplica {
 
     /** Returns null if this leader takes new records. */
     private AppendResult refusalOfNewRecords(Leadership leader, AppendOrigin origin, boolean allInsync) {
-        if (leader.mode() == WriteMode.CLOSED && origin == AppendOrigin.CLIENT) {
+        if (leader.mode() != WriteMode.WRITABLE && origin == AppendOrigin.CLIENT) {
             return readOnly(leader);
         }
         if (allInsync && isrSize(leader) < partition.minInsyncReplicas()) {

@@ -55,6 +55,10 @@ public record Leadership(
         return new Leadership(leaderId, epoch, local, replicas, isr, partitionEpoch, newMode, newFirstEpoch, pending);
     }
 
+    public Leadership with(WriteMode newMode) {
+        return ofCopy(newMode, firstEpoch);
+    }
+
     public Leadership with(PendingChange change) {
         return new Leadership(
                 leaderId,

@@ -11,7 +11,9 @@ public enum WriteMode {
     MIRRORED("is a read-only copy from another cluster. It can be changed after 'barnabas mirror cut-over' or"
             + " 'barnabas mirror detach'"),
     /** Only coordinators, so that open transactions can end. */
-    CLOSED("is read-only, because 'barnabas mirror back' has returned it to the cluster that it came from");
+    CLOSED("is read-only, because 'barnabas mirror back' has returned it to the cluster that it came from"),
+    /** Only the built-in schema registry, which appends like a coordinator. */
+    REGISTRY("is written only by the built-in schema registry. Others can write it after 'barnabas schema release'");
 
     private final String refusal;
 

@@ -51,6 +51,11 @@ public final class Access {
         return new Access(List.of(new OnResource<>(operation, type, name)), false, false);
     }
 
+    /** The client needs an operation on the cluster that depends on what the request asks for. */
+    public static <Q extends ApiMessage> Access clusterFor(Function<Q, AclOperation> operation) {
+        return new Access(List.of(new OnClusterFor<>(operation)), false, false);
+    }
+
     /** The client needs both. The first one that it lacks determines the error. */
     public Access and(Access other) {
         var both = new ArrayList<>(needs);
@@ -164,6 +169,19 @@ public final class Access {
         @SuppressWarnings("unchecked")
         public boolean isMet(RequestContext context, ApiMessage request) {
             return context.allows(operation, type, name.apply((Q) request));
+        }
+    }
+
+    private record OnClusterFor<Q>(Function<Q, AclOperation> operation) implements Need {
+        @Override
+        public ResourceType type() {
+            return ResourceType.CLUSTER;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public boolean isMet(RequestContext context, ApiMessage request) {
+            return context.allowsOnCluster(operation.apply((Q) request));
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.controller.decision.PolicyQuestion;
 import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.limits.RequesterScope;
 import io.barnabas.metadata.controller.limits.SettingsRoom;
@@ -352,6 +353,10 @@ final class ConfigsDecider {
         var nameRefusal = nameRefusal(type, name);
         if (nameRefusal != null) {
             return nameRefusal;
+        }
+        var ofRegistry = type == ResourceType.TOPIC ? SchemaTopicRules.ofConfigs(image, name, proposed) : null;
+        if (ofRegistry != null) {
+            return ofRegistry;
         }
         var binding = type == ResourceType.TOPIC ? coverage.binding(image, name, existing, proposed) : existing;
         var refusal = rules.refusal(type, name, binding, proposed);

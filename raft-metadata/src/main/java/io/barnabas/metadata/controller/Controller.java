@@ -62,6 +62,8 @@ import io.barnabas.protocol.message.ReplicaLogEndsRequest;
 import io.barnabas.protocol.message.ReplicaLogEndsResponse;
 import io.barnabas.protocol.message.RestoreTopicRequest;
 import io.barnabas.protocol.message.RestoreTopicResponse;
+import io.barnabas.protocol.message.SchemaTopicRequest;
+import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.message.StopMirrorRequest;
 import io.barnabas.protocol.message.StopMirrorResponse;
 import io.barnabas.protocol.message.UnregisterBrokerRequest;
@@ -365,6 +367,14 @@ public final class Controller implements AutoCloseable {
                         new RestoredTopicsDecider(topics, effective, dice, ids),
                         new RestoredSettingsDecider(configs, config.rules().heap(), ids))
                 .alter(now, request));
+    }
+
+    public CompletionStage<SchemaTopicResponse> schemaTopic(SchemaTopicRequest request, String requester) {
+        return call(now -> schemaTopics().decide(now, request, requester));
+    }
+
+    private SchemaTopicDecider schemaTopics() {
+        return new SchemaTopicDecider(topics, configs, effective, features, ids);
     }
 
     public CompletionStage<AbandonHistoryResponse> abandonHistory(AbandonHistoryRequest request) {

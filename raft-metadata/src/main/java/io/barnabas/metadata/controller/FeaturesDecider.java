@@ -177,7 +177,8 @@ final class FeaturesDecider {
         return level;
     }
 
-    private String unsupported(MetadataImage image, String name, short level) {
+    /** Names a node that does not support the level; null if all do. */
+    String unsupported(MetadataImage image, String name, short level) {
         String reason = unsupported("Local controller " + nodeId, supported.getOrDefault(name, LevelRange.NONE), level);
         for (var broker : image.cluster().brokers()) {
             if (reason == null) {

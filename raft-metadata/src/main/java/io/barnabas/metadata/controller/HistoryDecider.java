@@ -4,11 +4,14 @@ import java.util.ArrayList;
 
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.SchemaTopicImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AbandonHistoryResponse;
 import io.barnabas.protocol.metadata.ProducerIdsRecord;
+import io.barnabas.protocol.metadata.SchemaTopicRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -33,6 +36,9 @@ final class HistoryDecider {
         for (var topic : image.topics().all()) {
             for (var partition : topic.partitions()) {
                 if (partition.leaderEpoch() < request.minLeaderEpoch()) {
+                    if (image.schemaTopic().protects(topic.name())) {
+                        records.add(withNewGap(image.schemaTopic(), request.minLeaderEpoch()));
+                    }
                     var pointer = image.tiers().pointer(topic.id(), partition.partition());
                     if (pointer.exists()) {
                         // The lost metadata may have named newer uploads, whose local segments are gone.
@@ -52,5 +58,11 @@ final class HistoryDecider {
                 "Broker " + request.brokerId() + " gives up metadata that this controller does not have. Leader epochs"
                         + " continue from at least " + request.minLeaderEpoch() + ", and producer ids from at least "
                         + request.minProducerId());
+    }
+
+    /** The lost metadata may have counted further, so the count gets a new series. No earlier one had this epoch. */
+    private static SchemaTopicRecord withNewGap(SchemaTopicImage schemas, int leaderEpoch) {
+        var series = new Uuid(schemas.gapSeries().mostSignificantBits(), leaderEpoch);
+        return schemas.toRecord().gapSeries(series).gaps(schemas.gaps() + 1);
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.IntPredicate;
 
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
 import io.barnabas.metadata.controller.limits.RequesterScope;
 import io.barnabas.metadata.controller.mirror.MirrorRefusals;
 import io.barnabas.metadata.image.MetadataImage;
@@ -120,6 +121,10 @@ final class PartitionsDecider {
         var mirrored = MirrorRefusals.ofNewPartitions(image, request.name(), request.count());
         if (mirrored != null) {
             return mirrored;
+        }
+        var ofRegistry = SchemaTopicRules.refusal(image, topic.name(), "get more partitions");
+        if (ofRegistry != null) {
+            return ofRegistry;
         }
         int existing = topic.partitionCount();
         if (request.count() == existing) {

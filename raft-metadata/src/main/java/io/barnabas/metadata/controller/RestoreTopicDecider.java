@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.mirror.MirrorRefusals;
 import io.barnabas.metadata.image.MetadataImage;
@@ -104,6 +105,10 @@ final class RestoreTopicDecider {
                 image, topic.name(), topic.partitionCount() + request.leaders().size());
         if (mirrored != null) {
             return mirrored;
+        }
+        var ofRegistry = SchemaTopicRules.refusal(image, topic.name(), "get more partitions");
+        if (ofRegistry != null) {
+            return ofRegistry;
         }
         var partitions = new ArrayList<PartitionRecord>();
         for (int leader : request.leaders()) {

@@ -15,6 +15,7 @@ import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.controller.decision.PolicyAnswers;
 import io.barnabas.metadata.controller.decision.PolicyQuestion;
 import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.limits.HeapRoom;
 import io.barnabas.metadata.controller.limits.RequesterScope;
@@ -455,6 +456,9 @@ final class TopicsDecider {
             var deleted = new ArrayList<String>();
             doomed.forEach((id, name) -> {
                 var refusal = MirrorRefusals.ofDeletion(image, name);
+                if (refusal == null) {
+                    refusal = SchemaTopicRules.refusal(image, name, "be deleted");
+                }
                 if (refusal != null) {
                     add(name, id, refusal);
                 } else if (quota.test(image.topics().byId(id).partitionCount())) {

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.HistoryEraRecord;
+import io.barnabas.protocol.metadata.SchemaTopicRecord;
 import io.barnabas.protocol.metadata.TokenFingerprintRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.pcollections.TreePMap;
@@ -17,9 +18,14 @@ import org.pcollections.TreePMap;
  * @param tokenFingerprint null if no token was issued yet
  */
 public record BarnabasImage(
-        TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror, MovesImage moves, TiersImage tiers) {
-    static final BarnabasImage EMPTY =
-            new BarnabasImage(TreePMap.empty(), null, StoredMirror.EMPTY, MovesImage.EMPTY, TiersImage.EMPTY);
+        TreePMap<Long, Uuid> eras,
+        String tokenFingerprint,
+        StoredMirror mirror,
+        MovesImage moves,
+        TiersImage tiers,
+        SchemaTopicImage schemaTopic) {
+    static final BarnabasImage EMPTY = new BarnabasImage(
+            TreePMap.empty(), null, StoredMirror.EMPTY, MovesImage.EMPTY, TiersImage.EMPTY, SchemaTopicImage.UNUSED);
 
     /** The ids of our own records begin here, far above Kafka's. */
     private static final int FIRST_ID = 1_000;
@@ -35,19 +41,25 @@ public record BarnabasImage(
             return with(LegacyConfigRecords.read(mirror, config));
         } else if (record instanceof HistoryEraRecord era) {
             var next = era.removed() ? eras.minus(era.afterIndex()) : eras.plus(era.afterIndex(), era.era());
-            return new BarnabasImage(next, tokenFingerprint, mirror, moves, tiers);
+            return new BarnabasImage(next, tokenFingerprint, mirror, moves, tiers, schemaTopic);
         } else if (record instanceof TokenFingerprintRecord token) {
-            return new BarnabasImage(eras, token.fingerprint(), mirror, moves, tiers);
+            return new BarnabasImage(eras, token.fingerprint(), mirror, moves, tiers, schemaTopic);
         } else if (MovesImage.key(record) != null) {
-            return new BarnabasImage(eras, tokenFingerprint, mirror, moves.with(record), tiers);
+            return new BarnabasImage(eras, tokenFingerprint, mirror, moves.with(record), tiers, schemaTopic);
         } else if (TiersImage.holds(record)) {
             return withTiers(tiers.with(record));
+        } else if (record instanceof SchemaTopicRecord topic) {
+            return withSchemaTopic(SchemaTopicImage.of(topic));
         }
-        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record), moves, tiers);
+        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record), moves, tiers, schemaTopic);
     }
 
     BarnabasImage withTiers(TiersImage next) {
-        return new BarnabasImage(eras, tokenFingerprint, mirror, moves, next);
+        return new BarnabasImage(eras, tokenFingerprint, mirror, moves, next, schemaTopic);
+    }
+
+    BarnabasImage withSchemaTopic(SchemaTopicImage next) {
+        return new BarnabasImage(eras, tokenFingerprint, mirror, moves, tiers, next);
     }
 
     long heapBytes() {
@@ -63,7 +75,8 @@ public record BarnabasImage(
                                 .map(known -> new TokenFingerprintRecord().fingerprint(known)),
                         mirror.records(),
                         moves.records(),
-                        tiers.records())
+                        tiers.records(),
+                        schemaTopic.records())
                 .flatMap(part -> part);
     }
 }

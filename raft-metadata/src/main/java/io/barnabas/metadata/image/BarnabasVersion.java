@@ -14,16 +14,24 @@ public enum BarnabasVersion {
     /** No broker counts a new replica for min.insync.replicas before it is in sync. */
     MOVES_BELOW_MIN_ISR(1),
     /** Topics may be tiered to an object store. */
-    TIERED_STORAGE(1);
+    TIERED_STORAGE(1),
+    /** The built-in schema registry may write its topic. The controller raises the level when that is first needed. */
+    SCHEMA_REGISTRY(2);
 
     public static final String FEATURE = "barnabas.version";
-    /** The highest level that this release supports, with which new clusters begin. */
+    /** The level with which new clusters begin, and to which {@code cluster upgrade} raises others. */
     public static final short LATEST = 1;
+    /** The highest level that this release supports. Only a cluster that uses what it allows gets it. */
+    public static final short HIGHEST = 2;
 
     private final int level;
 
     BarnabasVersion(int level) {
         this.level = level;
+    }
+
+    public short level() {
+        return (short) level;
     }
 
     public boolean isEnabled(MetadataImage image) {

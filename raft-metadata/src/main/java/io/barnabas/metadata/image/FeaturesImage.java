@@ -71,9 +71,9 @@ public final class FeaturesImage {
     }
 
     FeaturesImage with(FeatureLevelRecord record) {
-        if (record.name().equals(BarnabasVersion.FEATURE) && record.featureLevel() > BarnabasVersion.LATEST) {
+        if (record.name().equals(BarnabasVersion.FEATURE) && record.featureLevel() > BarnabasVersion.HIGHEST) {
             throw new MetadataException("The cluster has level " + record.featureLevel() + " of " + record.name()
-                    + ", but this release supports at most " + BarnabasVersion.LATEST + ". Upgrade this node.");
+                    + ", but this release supports at most " + BarnabasVersion.HIGHEST + ". Upgrade this node.");
         }
         return new FeaturesImage(
                 record.featureLevel() == 0

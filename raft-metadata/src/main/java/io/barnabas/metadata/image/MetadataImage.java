@@ -150,6 +150,10 @@ public final class MetadataImage {
         return own.tiers();
     }
 
+    public SchemaTopicImage schemaTopic() {
+        return own.schemaTopic();
+    }
+
     public MirrorImage mirror() {
         return new MirrorImage(this);
     }
@@ -188,13 +192,16 @@ public final class MetadataImage {
         if (record instanceof PartitionRecord partition) {
             return with(topics.with(partition, cluster));
         } else if (record instanceof PartitionChangeRecord change) {
-            return with(topics.with(change));
+            return with(change);
         } else if (record instanceof LeaderHandoverRecord handover) {
             return with(topics.with(handover));
         } else if (record instanceof TopicRecord topic) {
             return with(topics.create(topic.topicId(), topic.name()));
         } else if (record instanceof RemoveTopicRecord removal) {
-            return without(removal);
+            var next = without(removal);
+            return removal.topicId().equals(schemaTopic().topicId())
+                    ? next.apply(schemaTopic().released().toRecord())
+                    : next;
         } else if (record instanceof ClearElrRecord clear) {
             return with(topics.clearElr(clear.topicName()));
         } else if (BarnabasImage.isOwn(record)) {
@@ -254,6 +261,17 @@ public final class MetadataImage {
                 .brokerId(broker)
                 .brokerEpoch(epoch)
                 .fenced(change);
+    }
+
+    private MetadataImage with(PartitionChangeRecord change) {
+        var next = with(topics.with(change));
+        var id = change.topicId();
+        if (!id.equals(schemaTopic().topicId())) {
+            return next;
+        }
+        return next.apply(schemaTopic()
+                .after(topics.byId(id).partition(0), next.topics.byId(id).partition(0))
+                .toRecord());
     }
 
     private MetadataImage with(TopicsImage next) {

@@ -92,7 +92,7 @@ class BarnabasVersionTest {
 
     @Test
     void aNodeStopsAtALevelThatItDoesNotKnow() {
-        var later = BarnabasVersion.latestRecord().featureLevel((short) (BarnabasVersion.LATEST + 1));
+        var later = BarnabasVersion.latestRecord().featureLevel((short) (BarnabasVersion.HIGHEST + 1));
         var failure = assertThrows(MetadataException.class, () -> ready.apply(later));
         assertTrue(failure.getMessage().endsWith("Upgrade this node."), failure::getMessage);
     }

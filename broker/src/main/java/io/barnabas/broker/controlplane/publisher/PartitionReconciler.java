@@ -126,6 +126,7 @@ public final class PartitionReconciler {
         var known = change.before().topics().byId(topic.id());
         var settings = settings(change.after(), topic.name());
         var copy = change.after().mirror().topic(topic.name());
+        boolean isOfRegistry = change.after().schemaTopic().protects(topic.name());
         for (PartitionImage partition : change.partitions(topic)) {
             var before = known == null ? null : known.partition(partition.partition());
             if (isHere(partition)) {
@@ -133,9 +134,12 @@ public final class PartitionReconciler {
                     partitions.putAsideFormerLog(new TopicPartition(topic.name(), partition.partition()));
                 }
                 var leadership = leadership(partition, change.after());
+                if (copy != null) {
+                    leadership = leadership.ofCopy(mode(copy), copy.firstEpoch());
+                }
                 partitions.createOrUpdate(
                         new TopicIdPartition(topic.id(), topic.name(), partition.partition()),
-                        copy == null ? leadership : leadership.ofCopy(mode(copy), copy.firstEpoch()),
+                        isOfRegistry ? leadership.with(WriteMode.REGISTRY) : leadership,
                         settings.log(),
                         minInsyncReplicas(settings, partition),
                         tier(change.after(), topic, partition, settings));

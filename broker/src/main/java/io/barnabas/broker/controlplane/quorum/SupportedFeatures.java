@@ -17,7 +17,7 @@ public final class SupportedFeatures {
             new Range("eligible.leader.replicas.version", (short) 0, (short) 1),
             new Range("share.version", (short) 0, (short) 2),
             new Range("streams.version", (short) 0, (short) 1),
-            new Range(BarnabasVersion.FEATURE, (short) 0, BarnabasVersion.LATEST));
+            new Range(BarnabasVersion.FEATURE, (short) 0, BarnabasVersion.HIGHEST));
 
     private SupportedFeatures() {}
 

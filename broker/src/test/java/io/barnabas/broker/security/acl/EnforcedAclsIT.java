@@ -545,6 +545,7 @@ class EnforcedAclsIT {
                 ApiKey.NODE_REPORT,
                 ApiKey.DESCRIBE_TIERING,
                 ApiKey.ALTER_MIRROR,
+                ApiKey.SCHEMA_TOPIC,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
                 ApiKey.LIST_BACKUPS,

@@ -469,7 +469,7 @@ public final class StorageTool {
                 releaseOf(level);
             } else {
                 int highest = name.equals(BarnabasVersion.FEATURE)
-                        ? BarnabasVersion.LATEST
+                        ? BarnabasVersion.HIGHEST
                         : Release.highestLevel(name)
                                 .orElseThrow(() -> new CommandRefusedException("Unsupported feature: " + name
                                         + ". Supported features are: " + Release.featureNames()));

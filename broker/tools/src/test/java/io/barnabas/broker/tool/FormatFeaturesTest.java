@@ -61,7 +61,7 @@ class FormatFeaturesTest {
 
     @Test
     void aClusterCanBeginBelowOurLatestLevelButNotAbove() throws IOException {
-        assertEquals(1, format("barnabas.version=" + (BarnabasVersion.LATEST + 1)));
+        assertEquals(1, format("barnabas.version=" + (BarnabasVersion.HIGHEST + 1)));
         assertEquals(0, format("barnabas.version=0"));
         assertEquals(
                 (short) 0,

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.controller.mirror;
 
 import java.util.Arrays;
+import java.util.List;
 
 import io.barnabas.metadata.controller.decision.ChangeNote;
 import io.barnabas.metadata.image.MirroredTopic;
@@ -108,6 +109,10 @@ public final class MirrorStates {
 
     public static void close(MirrorChange change, MirroredTopic topic) {
         if (topic.state() == MirrorTopicState.MOVED) {
+            var schemas = change.image().schemaTopic();
+            if (schemas.protects(topic.name())) {
+                change.add(List.of(schemas.released().toRecord()));
+            }
             enter(change, topic, MirrorTopicState.CLOSED);
         } else if (topic.state() != MirrorTopicState.CLOSED) {
             throw notNow(topic, "go back");

@@ -1,0 +1,197 @@
+package io.barnabas.metadata.controller;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+import io.barnabas.metadata.controller.decision.ChangeNote;
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
+import io.barnabas.metadata.image.BarnabasVersion;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.SchemaTopicImage;
+import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
+import io.barnabas.protocol.message.SchemaTopicRequest;
+import io.barnabas.protocol.message.SchemaTopicResponse;
+import io.barnabas.protocol.metadata.FeatureLevelRecord;
+import io.barnabas.protocol.metadata.PartitionChangeRecord;
+import io.barnabas.protocol.move.EnumCodes;
+import io.barnabas.protocol.schema.SchemaTopic;
+import io.barnabas.protocol.schema.SchemaTopicAction;
+import io.barnabas.protocol.wire.ApiMessage;
+/** Decides who writes the topic of the schema registry: SchemaTopic (API 1022, our own). */
+record SchemaTopicDecider(
+        TopicsDecider topics,
+        ConfigsDecider configs,
+        EffectiveConfigs effective,
+        FeaturesDecider features,
+        Supplier<Uuid> ids) {
+    private static final String MAX_BATCH_KEY = "max.message.bytes";
+    /** Escaping in JSON can make a schema of 1 MiB six times as long. */
+    private static final int MAX_BATCH_BYTES = 8 << 20;
+
+    Decision<SchemaTopicResponse> decide(MetadataImage image, SchemaTopicRequest request, String requester) {
+        List<ApiMessage> records;
+        try {
+            records = switch (EnumCodes.decode(SchemaTopicAction.values(), request.action())) {
+                case DESCRIBE -> List.of();
+                case CREATE -> create(image, request.replicationFactor());
+                case TAKE_OVER -> takeOver(image);
+                case RELEASE -> release(image);
+            };
+        } catch (ApiException e) {
+            return Decision.nothing(describe(image).errorCode(e.error().code()).errorMessage(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            return Decision.nothing(
+                    describe(image).errorCode(ErrorCode.INVALID_REQUEST.code()).errorMessage(e.getMessage()));
+        }
+        if (records.isEmpty() || request.validateOnly()) {
+            return Decision.nothing(describe(image));
+        }
+        var response = describe(image.applyAll(records));
+        var change = response.ours() ? "gave the topic _schemas to" : "released the topic _schemas from";
+        return new Decision<>(records, response, ChangeNote.of(requester, change + " the built-in schema registry"));
+    }
+
+    private SchemaTopicResponse describe(MetadataImage image) {
+        var topic = image.topics().byName(SchemaTopic.NAME);
+        return new SchemaTopicResponse()
+                .topicId(topic == null ? Uuid.ZERO : topic.id())
+                .ours(image.schemaTopic().isOurs())
+                .obstacles(obstacles(image, topic));
+    }
+
+    private List<ApiMessage> create(MetadataImage image, short replicationFactor) {
+        if (image.topics().byName(SchemaTopic.NAME) != null) {
+            return List.of();
+        }
+        var topic = new CreatableTopic().name(SchemaTopic.NAME).numPartitions(1).replicationFactor(replicationFactor);
+        ownConfigs(image).forEach((key, value) -> topic.configs()
+                .add(new CreatableTopicConfig().name(key).value(value)));
+        var creation = topics.create(image, topic, ids, effective.heapRoom(image), count -> true);
+        var result = creation.result();
+        if (result.errorCode() != ErrorCode.NONE.code()) {
+            throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
+        }
+        var records = new ArrayList<ApiMessage>(creation.records());
+        records.addAll(assign(image, result.topicId(), image.schemaTopic().wasUsed() ? 1 : 0));
+        return records;
+    }
+
+    /**
+     * Nobody has counted the losses while others wrote the topic: a forced cut-over, an unclean election, or the
+     * compaction of the highest id. So every take-over leaves a gap.
+     */
+    private List<ApiMessage> takeOver(MetadataImage image) {
+        if (image.schemaTopic().isOurs()) {
+            return List.of();
+        }
+        var topic = image.topics().byName(SchemaTopic.NAME);
+        if (topic == null) {
+            throw new ApiException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "There is no topic _schemas to take over. The built-in registry creates it with the first schema.");
+        }
+        var obstacles = obstacles(image, topic);
+        if (!obstacles.isEmpty()) {
+            throw new ApiException(ErrorCode.POLICY_VIOLATION, String.join(" ", obstacles));
+        }
+        var change = configs.set(image, topic.name(), ownConfigs(image));
+        if (change.refusal() != null) {
+            throw new ApiException(change.refusal().error(), change.refusal().message());
+        }
+        var records = new ArrayList<>(change.records());
+        records.addAll(assign(image, topic.id(), 1));
+        records.add(newEpoch(topic));
+        return records;
+    }
+
+    private static List<ApiMessage> release(MetadataImage image) {
+        var schemas = image.schemaTopic();
+        return schemas.isOurs()
+                ? List.of(schemas.released().toRecord(), newEpoch(image.topics().byId(schemas.topicId())))
+                : List.of();
+    }
+
+    /**
+     * The records that let the built-in registry write a topic, or none if the id is zero.
+     *
+     * @throws ApiException if a node could not read them
+     */
+    List<ApiMessage> assign(MetadataImage image, Uuid topicId, int newGaps) {
+        levelObstacle(image).ifPresent(obstacle -> {
+            throw new ApiException(ErrorCode.POLICY_VIOLATION, obstacle);
+        });
+        var before = image.schemaTopic();
+        var series = before.wasUsed() ? before.gapSeries() : ids.get();
+        var record = new SchemaTopicImage(topicId, series, before.gaps() + newGaps).toRecord();
+        var level = new FeatureLevelRecord()
+                .name(BarnabasVersion.FEATURE)
+                .featureLevel(BarnabasVersion.SCHEMA_REGISTRY.level());
+        return BarnabasVersion.SCHEMA_REGISTRY.isEnabled(image) ? List.of(record) : List.of(level, record);
+    }
+
+    private List<String> obstacles(MetadataImage image, TopicImage topic) {
+        var obstacles = new ArrayList<String>();
+        levelObstacle(image).ifPresent(obstacles::add);
+        if (topic == null || image.schemaTopic().isOurs()) {
+            return obstacles;
+        }
+        var copy = image.mirror().topic(topic.name());
+        if (copy != null && !copy.isWritable()) {
+            obstacles.add(
+                    copy.isMirrored()
+                            ? "Topic _schemas is still a copy from another cluster. Move it with `barnabas mirror cut-over`."
+                            : "Topic _schemas is closed, because `barnabas mirror back` returns it to the source.");
+        }
+        if (topic.partitionCount() != 1) {
+            obstacles.add(
+                    "Topic _schemas has " + topic.partitionCount() + " partitions, but that of a registry has one.");
+        }
+        var own = image.configs().of(ResourceType.TOPIC, topic.name());
+        effective.describe(image, own).stream()
+                .filter(config -> config.name().equals("cleanup.policy")
+                        && !config.value().trim().equals("compact"))
+                .forEach(config -> obstacles.add("Topic _schemas has cleanup.policy=" + config.value()
+                        + ", so it may have lost schemas. If it is complete, set cleanup.policy=compact."));
+        return obstacles;
+    }
+
+    private Optional<String> levelObstacle(MetadataImage image) {
+        if (BarnabasVersion.SCHEMA_REGISTRY.isEnabled(image)) {
+            return Optional.empty();
+        }
+        if (!BarnabasVersion.TYPED_RECORDS.isEnabled(image)) {
+            return Optional.of("The schema registry cannot write at barnabas.version 0. Upgrade every node, then run"
+                    + " `barnabas cluster upgrade`.");
+        }
+        return Optional.ofNullable(
+                        features.unsupported(image, BarnabasVersion.FEATURE, BarnabasVersion.SCHEMA_REGISTRY.level()))
+                .map(node -> "The schema registry cannot write until all nodes support barnabas.version 2 (" + node
+                        + "). Start that node with this release, or remove it.");
+    }
+
+    private static Map<String, String> ownConfigs(MetadataImage image) {
+        var existing = image.configs().of(ResourceType.TOPIC, SchemaTopic.NAME).getOrDefault(MAX_BATCH_KEY, "0");
+        var own = new TreeMap<>(SchemaTopicRules.SAFE_CONFIGS);
+        own.put(MAX_BATCH_KEY, Integer.toString(Math.max(MAX_BATCH_BYTES, Integer.parseInt(existing.trim()))));
+        return own;
+    }
+
+    /** The new epoch refuses whatever the former writer still has under way. */
+    private static PartitionChangeRecord newEpoch(TopicImage topic) {
+        return new PartitionChangeRecord()
+                .topicId(topic.id())
+                .partitionId(0)
+                .leader(topic.partition(0).leader());
+    }
+}

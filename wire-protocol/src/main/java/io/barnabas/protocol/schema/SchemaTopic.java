@@ -1,0 +1,10 @@
+package io.barnabas.protocol.schema;
+
+/** What the controller, brokers and commands all know about the topic in which schema registries keep their state. */
+public final class SchemaTopic {
+    public static final String NAME = "_schemas";
+    /** How many ids the registry skips when clients may know some that the topic lacks. */
+    public static final int IDS_PER_GAP = 10_000;
+
+    private SchemaTopic() {}
+}
