@@ -1,0 +1,119 @@
+package io.barnabas.broker.registry.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+import io.barnabas.broker.registry.state.RegistryKey.KeyType;
+
+/** Collects the records of one decision, and adds those that keep the meaning of the ids that it touches. */
+public final class RegistryChange {
+    private final List<RegistryRecord> records = new ArrayList<>();
+    private final int owner;
+    private RegistryImage image;
+
+    /** @param owner the number of the principal that asks */
+    public RegistryChange(RegistryImage image, int owner) {
+        this.image = image;
+        this.owner = owner;
+    }
+
+    /** The image with the changes so far. */
+    public RegistryImage image() {
+        return image;
+    }
+
+    public <T> RegistryDecision<T> decision(T answer) {
+        return new RegistryDecision<>(records, answer);
+    }
+
+    /** Sets a config, a mode or a context. */
+    public void put(RegistryKey key, JsonFields value) {
+        if (!image.value(key).equals(Optional.of(value))) {
+            append(List.of(key.record(value, owner)));
+        }
+    }
+
+    /** Removes a config, a mode or a context. */
+    public void remove(RegistryKey key) {
+        append(image.tombstones(key));
+    }
+
+    public void add(StoredVersion version) {
+        var subject = version.subject();
+        var context = KeyType.CONTEXT.of(subject.wholeContext());
+        if (!subject.isInDefaultContext() && image.value(context).isEmpty()) {
+            put(context, JsonFields.EMPTY);
+        }
+        if (image.entries.get(version.key()) != null) {
+            erase(version.key());
+        }
+        var md5 = image.schemaOf(subject.context(), version.id())
+                .flatMap(first -> image.value(first.key()))
+                .map(fields -> fields.text("md5", null));
+        append(List.of(version.key().record(version.toValue().with("md5", md5.orElse(null)), owner)));
+    }
+
+    public void softDelete(StoredVersion version) {
+        var entry = image.entries.get(version.key());
+        var value = version.toValue().withAll(entry.fields()).with("deleted", true);
+        appendKeepingId(entry, List.of(version.key().record(value, entry.owner())));
+    }
+
+    public void softDeleteAll(QualifiedSubject subject) {
+        eraseCleared(subject);
+        var value = JsonFields.EMPTY.with("version", image.versions(subject).lastKey());
+        append(List.of(KeyType.DELETE_SUBJECT.of(subject).record(value, owner)));
+    }
+
+    public void deletePermanently(StoredVersion version) {
+        erase(version.key());
+        if (image.versions(version.subject()).isEmpty()) {
+            eraseCleared(version.subject());
+            remove(KeyType.DELETE_SUBJECT.of(version.subject()));
+        }
+    }
+
+    /** The versions that a CLEAR_SUBJECT hides would come back when their DELETE_SUBJECT is replaced. */
+    private void eraseCleared(QualifiedSubject subject) {
+        var visible = image.versions(subject);
+        image.entries
+                .keys(KeyType.SCHEMA, subject)
+                .filter(key -> key.subject().equals(subject) && !visible.containsKey(key.number()))
+                .forEach(this::erase);
+    }
+
+    private void erase(RegistryKey key) {
+        append(IdRecords.keepHighest(image, key.subject().context()));
+        appendKeepingId(image.entries.get(key), image.tombstones(key));
+    }
+
+    private void appendKeepingId(StoredEntry entry, List<RegistryRecord> replacement) {
+        var version = entry.version();
+        var meaning = meaningIn(image, version);
+        if (meaning.isPresent() && meaning.equals(meaningIn(image.applyAll(replacement), version))) {
+            append(replacement);
+            return;
+        }
+        var earlier = image.value(version.idKey());
+        var pin = meaning.isEmpty() && earlier.isPresent()
+                ? version.idKey().record(earlier.get(), entry.owner())
+                : IdRecords.pin(version.idKey(), meaning.orElse(version.fingerprint()), entry.owner());
+        append(List.of(pin));
+        append(replacement);
+        if (meaning.isEmpty() && meaningIn(image, version).isPresent()) {
+            // A pin holds only against the records before it.
+            append(List.of(pin));
+        }
+    }
+
+    private static Optional<UUID> meaningIn(RegistryImage image, StoredVersion version) {
+        return image.schemaOf(version.subject().context(), version.id()).map(StoredVersion::fingerprint);
+    }
+
+    private void append(List<RegistryRecord> more) {
+        records.addAll(more);
+        image = image.applyAll(more);
+    }
+}

@@ -1,0 +1,251 @@
+package io.barnabas.broker.registry.state;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.registry.state.RegistryKey.KeyType;
+import org.pcollections.TreePMap;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** The state of the registry after the records of {@code _schemas} up to an offset. Immutable. */
+public final class RegistryImage {
+    public static final RegistryImage EMPTY =
+            new RegistryImage(0, EntryTable.EMPTY, VersionTable.EMPTY, TreePMap.empty(), TreePMap.empty());
+
+    private final long nextOffset;
+    private final VersionTable versions;
+    final EntryTable entries;
+
+    // These two remember what another registry has deleted without a trace, until IdRecords writes it down. They only
+    // keep ids from being used again.
+    final TreePMap<String, Integer> highestIds;
+    final TreePMap<RegistryKey, UUID> vanishedIds;
+
+    private RegistryImage(
+            long nextOffset,
+            EntryTable entries,
+            VersionTable versions,
+            TreePMap<String, Integer> highestIds,
+            TreePMap<RegistryKey, UUID> vanishedIds) {
+        this.nextOffset = nextOffset;
+        this.entries = entries;
+        this.versions = versions;
+        this.highestIds = highestIds;
+        this.vanishedIds = vanishedIds;
+    }
+
+    /** The image after one more record. It skips what is malformed or of an unknown type. Key and value may be null. */
+    public RegistryImage apply(long offset, byte[] key, byte[] value) {
+        if (key == null) {
+            return skip(offset);
+        }
+        try {
+            var spelling = new String(key, UTF_8);
+            var fields = JsonFields.parse(spelling);
+            var known = RegistryKey.read(fields).orElse(null);
+            // Redpanda's writers put the offset that they expect into the key. At another one, they have lost a race.
+            if (known == null
+                    || (value != null
+                            && fields.has("seq")
+                            && !fields.text("seq").equals(Long.toString(offset)))) {
+                return skip(offset);
+            }
+            var entry =
+                    value == null ? null : StoredEntry.read(known, JsonFields.parse(new String(value, UTF_8)), offset);
+            return with(offset, known, entries.with(known, spelling, entry));
+        } catch (RegistryException malformed) {
+            return skip(offset);
+        }
+    }
+
+    /** The image after these records at the next offsets. */
+    public RegistryImage applyAll(List<RegistryRecord> records) {
+        var image = this;
+        for (var record : records) {
+            image = image.apply(image.nextOffset, record.keyBytes(), record.valueBytes());
+        }
+        return image;
+    }
+
+    private RegistryImage skip(long offset) {
+        return new RegistryImage(offset + 1, entries, versions, highestIds, vanishedIds);
+    }
+
+    private RegistryImage with(long offset, RegistryKey key, EntryTable changed) {
+        List<RegistryKey> affected =
+                switch (key.type()) {
+                    case SCHEMA -> List.of(key);
+                    case DELETE_SUBJECT, CLEAR_SUBJECT ->
+                        changed.keys(KeyType.SCHEMA, key.subject()).toList();
+                    default -> List.of();
+                };
+        var table = versions;
+        var vanished = vanishedIds.minus(key);
+        for (var each : affected) {
+            var before = table.of(each.subject()).get(each.number());
+            var after = changed.effectiveVersion(each);
+            table = table.with(each, after);
+            if (before != null
+                    && changed.get(before.idKey()) == null
+                    && table.byId().get(before.idKey()).findAny().isEmpty()) {
+                vanished = vanished.plus(before.idKey(), before.fingerprint());
+            }
+            vanished = after == null ? vanished : vanished.minus(after.idKey());
+        }
+        return new RegistryImage(offset + 1, changed, table, highestIdsWith(key, changed.get(key)), vanished);
+    }
+
+    private TreePMap<String, Integer> highestIdsWith(RegistryKey key, StoredEntry entry) {
+        if (entry == null) {
+            return highestIds;
+        }
+        int id =
+                switch (key.type()) {
+                    case SCHEMA -> entry.version().id();
+                    case HIGHEST_ID -> entry.fields().integer(StoredEntry.HIGHEST_ID);
+                    case PINNED_ID -> key.number();
+                    default -> -1;
+                };
+        var context = key.subject().context();
+        return id > highestIds.getOrDefault(context, -1) ? highestIds.plus(context, id) : highestIds;
+    }
+
+    /** The offset after the last applied record. */
+    public long nextOffset() {
+        return nextOffset;
+    }
+
+    /** Counts soft-deleted ones too. */
+    public int subjectCount() {
+        return versions.bySubject().size();
+    }
+
+    /** Counts soft-deleted ones too. */
+    public int versionCount() {
+        return versions.size();
+    }
+
+    /** An estimate of the heap that the records of each owner take. */
+    public Map<Integer, Long> bytesByOwner() {
+        return entries.bytesByOwner();
+    }
+
+    /** The contexts that have a record or a version, sorted. The default context is always the first. */
+    public List<String> contexts() {
+        var contexts = new TreeSet<>(Set.of(QualifiedSubject.DEFAULT_CONTEXT));
+        entries.keys(KeyType.CONTEXT).forEach(key -> contexts.add(key.subject().context()));
+        highestIds.keySet().stream()
+                .filter(context ->
+                        subjects(QualifiedSubject.ofContext(context)).findAny().isPresent())
+                .forEach(contexts::add);
+        return List.copyOf(contexts);
+    }
+
+    /** The subjects of one context whose names begin alike, sorted, with the soft-deleted ones. */
+    public Stream<QualifiedSubject> subjects(QualifiedSubject prefix) {
+        return VersionIndex.range(
+                        versions.bySubject(),
+                        prefix,
+                        subject -> subject.context().equals(prefix.context())
+                                && subject.name().startsWith(prefix.name()))
+                .map(Map.Entry::getKey);
+    }
+
+    /** The live and soft-deleted versions of a subject by their numbers. */
+    public NavigableMap<Integer, StoredVersion> versions(QualifiedSubject subject) {
+        return versions.of(subject);
+    }
+
+    public Stream<StoredVersion> newestFirst(QualifiedSubject subject) {
+        return versions(subject).descendingMap().values().stream();
+    }
+
+    /** The highest live version. */
+    public Optional<StoredVersion> latest(QualifiedSubject subject) {
+        return newestFirst(subject).filter(StoredVersion::isLive).findFirst();
+    }
+
+    public Stream<StoredVersion> allVersions() {
+        return versions.bySubject().values().stream().flatMap(ofSubject -> ofSubject.values().stream());
+    }
+
+    /** A version with the schema that an id means. If another registry gave the id to two texts, the first wins. */
+    public Optional<StoredVersion> schemaOf(String context, int id) {
+        var pin = entries.get(RegistryKey.ofId(context, id));
+        if (pin == null) {
+            return versionsWithId(context, id).findFirst();
+        }
+        // Another registry ignores our pins. If it has used a deleted id again, its clients need the new schema.
+        return versionsWithId(context, id)
+                .filter(version -> isPinnedTo(pin, version.fingerprint()))
+                .findFirst()
+                .or(() -> versionsWithId(context, id)
+                        .filter(version -> entries.get(version.key()).offset() > pin.offset())
+                        .findFirst());
+    }
+
+    /** Whether an id that has no schema now has had another one than this. */
+    public boolean hadOtherSchema(String context, int id, UUID fingerprint) {
+        var key = RegistryKey.ofId(context, id);
+        var pin = entries.get(key);
+        return pin != null
+                ? !isPinnedTo(pin, fingerprint)
+                : !vanishedIds.getOrDefault(key, fingerprint).equals(fingerprint);
+    }
+
+    private static boolean isPinnedTo(StoredEntry pin, UUID fingerprint) {
+        return pin.fields().text(StoredEntry.FINGERPRINT).equals(fingerprint.toString());
+    }
+
+    public Stream<StoredVersion> versionsWithId(String context, int id) {
+        return versions.byId().get(RegistryKey.ofId(context, id));
+    }
+
+    public Stream<StoredVersion> versionsWithGuid(UUID guid) {
+        return versions.byGuid().get(guid);
+    }
+
+    public Stream<StoredVersion> versionsWithFingerprint(UUID fingerprint) {
+        return versions.byFingerprint().get(fingerprint);
+    }
+
+    public Stream<StoredVersion> versionsWithVocabulary(long hash) {
+        return versions.byVocabulary().get(hash);
+    }
+
+    /** The versions that refer to this one. Other registries have also stored references to the latest version. */
+    public Stream<StoredVersion> referrersOf(StoredVersion version) {
+        var toLatest = versions.byReference()
+                .get(RegistryKey.ofVersion(version.subject(), VersionReference.LATEST))
+                .filter(referrer -> latest(version.subject()).equals(Optional.of(version)));
+        return Stream.concat(versions.byReference().get(version.key()), toLatest);
+    }
+
+    /** New ids of the context are above this one. */
+    public int highestId(String context) {
+        return Math.max(highestIds.getOrDefault(context, 0), storedId(RegistryKey.ID_FLOOR));
+    }
+
+    int storedId(RegistryKey key) {
+        return value(key).map(fields -> fields.integer(StoredEntry.HIGHEST_ID)).orElse(0);
+    }
+
+    /** The value of a config, a mode or a context, without the fields of its key. */
+    public Optional<JsonFields> value(RegistryKey key) {
+        return Optional.ofNullable(entries.get(key)).map(StoredEntry::fields);
+    }
+
+    /** Deletes a key in every spelling, because compaction would bring back one that was left. */
+    public List<RegistryRecord> tombstones(RegistryKey key) {
+        return entries.spellingsOf(key).stream()
+                .map(spelling -> new RegistryRecord(spelling, null))
+                .toList();
+    }
+}
