@@ -8,18 +8,36 @@ import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 
 /** The records that keep an id from getting a second meaning. */
 public final class IdRecords {
-    /** How many ids to leave out when registrations may have been lost. */
-    public static final int SKIPPED_IDS = 10_000;
+    private static final String SERIES = "series";
+    private static final String GAPS = "gaps";
+
+    /**
+     * Which of the events that may have lost registrations have been answered by leaving out ids.
+     *
+     * @param series null if none has
+     */
+    public record GapMarker(String series, int gaps) {}
 
     private IdRecords() {}
 
-    /** Leaves out so many ids in every context, also in those that only the lost records knew. */
-    public static List<RegistryRecord> skip(RegistryImage image, int count) {
+    public static GapMarker markerIn(RegistryImage image) {
+        return readMarker(image.value(RegistryKey.ID_FLOOR).orElse(JsonFields.EMPTY));
+    }
+
+    static GapMarker readMarker(JsonFields value) {
+        return new GapMarker(value.text(SERIES, null), value.integer(GAPS, 0));
+    }
+
+    /** Leaves out at least so many ids in every context, also in those that only the lost records knew. */
+    public static List<RegistryRecord> skip(RegistryImage image, long count, GapMarker marker) {
         var records = new ArrayList<RegistryRecord>();
         for (var context : image.highestIds.keySet()) {
-            records.add(mark(highestIdKey(context), (long) image.highestId(context) + count));
+            records.add(highestIdKey(context).record(mark(image.highestId(context) + count), 0));
         }
-        records.add(mark(RegistryKey.ID_FLOOR, (long) image.storedId(RegistryKey.ID_FLOOR) + count));
+        // The marker is last, so that a skip that was cut short is repeated.
+        var floor = mark(image.storedId(RegistryKey.ID_FLOOR) + count);
+        records.add(
+                RegistryKey.ID_FLOOR.record(floor.with(SERIES, marker.series()).with(GAPS, marker.gaps()), 0));
         return records;
     }
 
@@ -42,7 +60,7 @@ public final class IdRecords {
     static List<RegistryRecord> keepHighest(RegistryImage image, String context) {
         var key = highestIdKey(context);
         int highest = image.highestId(context);
-        return image.storedId(key) < highest ? List.of(mark(key, highest)) : List.of();
+        return image.storedId(key) < highest ? List.of(key.record(mark(highest), 0)) : List.of();
     }
 
     static RegistryRecord pin(RegistryKey id, UUID fingerprint, int owner) {
@@ -53,7 +71,7 @@ public final class IdRecords {
         return KeyType.HIGHEST_ID.of(QualifiedSubject.ofContext(context));
     }
 
-    private static RegistryRecord mark(RegistryKey key, long id) {
-        return key.record(JsonFields.EMPTY.with(StoredEntry.HIGHEST_ID, Math.min(id, Integer.MAX_VALUE)), 0);
+    private static JsonFields mark(long id) {
+        return JsonFields.EMPTY.with(StoredEntry.HIGHEST_ID, Math.min(id, Integer.MAX_VALUE));
     }
 }

@@ -84,7 +84,7 @@ public record RegistryKey(KeyType type, QualifiedSubject subject, int number) im
                 .toString();
     }
 
-    /** @param owner the number of the principal whose share of the heap the record counts for */
+    /** A record with this key, which counts for the share of the heap of an owner. */
     public RegistryRecord record(JsonFields value, int owner) {
         return new RegistryRecord(
                 spelling(),

@@ -24,7 +24,10 @@ record StoredEntry(long offset, JsonFields fields, StoredVersion version, int ow
                 fields = fields.without(StoredVersion.FIELDS);
             }
             case DELETE_SUBJECT -> value.integer("version");
-            case HIGHEST_ID, ID_FLOOR -> value.integer(HIGHEST_ID);
+            case HIGHEST_ID, ID_FLOOR -> {
+                value.integer(HIGHEST_ID);
+                IdRecords.readMarker(value);
+            }
             case PINNED_ID -> value.text(FINGERPRINT);
             case MODE -> value.text("mode");
             case CONFIG, CLEAR_SUBJECT, CONTEXT -> {}
