@@ -38,7 +38,7 @@ class EffectiveKeysTest {
 
     @Test
     void everyEffectiveKeyIsReadSomewhere() throws IOException {
-        var sources = sources();
+        var sources = sources("..");
         // To search all sources for each part of each key would take seconds.
         var quoted = new HashSet<>(List.of(sources.split("\"", -1)));
         var idle = new ArrayList<String>();
@@ -55,12 +55,12 @@ class EffectiveKeysTest {
         assertEquals(List.of(), idle);
     }
 
-    /** Keys are strings, so the compiler does not see a mistyped name or a wrong type. */
+    /** Keys are strings, so the compiler does not see a mistyped name or a wrong type. The tools read only texts. */
     @Test
     void everyKeyThatIsReadExistsWithThatType() throws IOException {
         var reads = Pattern.compile(
                         "\\b(" + String.join("|", TYPES_BY_READER.keySet()) + ")\\(\\s*\"([a-z0-9]+\\.[a-z0-9.]+)\"\\)")
-                .matcher(sources())
+                .matcher(sources("src"))
                 .results()
                 .toList();
         assertTrue(reads.size() > 100, "the readers of configs have other names now");
@@ -121,8 +121,8 @@ class EffectiveKeysTest {
                 .toList();
     }
 
-    private static String sources() throws IOException {
-        try (var files = Files.walk(Path.of(".."), 12)) {
+    private static String sources(String folder) throws IOException {
+        try (var files = Files.walk(Path.of(folder), 12)) {
             return files.filter(path -> path.toString().contains("src/main/java")
                             && path.toString().endsWith(".java"))
                     .filter(path -> !TABLES.contains(path.getFileName().toString()))
