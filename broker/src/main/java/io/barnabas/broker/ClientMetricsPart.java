@@ -3,8 +3,8 @@ package io.barnabas.broker;
 import java.util.List;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
-import io.barnabas.broker.clientmetrics.HttpEndpoint;
 import io.barnabas.broker.clientmetrics.OtlpExporter;
+import io.barnabas.broker.clientmetrics.OtlpHttpEndpoint;
 import io.barnabas.broker.config.OtlpUrl;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.client.GetTelemetrySubscriptionsHandler;
@@ -32,7 +32,7 @@ final class ClientMetricsPart implements BrokerPart {
         LoggerFactory.getLogger(ClientMetricsPart.class).info("The metrics of clients go to {}", url.get());
         var environment = context.environment();
         exporter = new OtlpExporter(
-                new HttpEndpoint(url.get()),
+                new OtlpHttpEndpoint(url.get()),
                 environment.threads(),
                 environment.timer(),
                 environment.clock(),

@@ -2,7 +2,6 @@ package io.barnabas.broker.clientmetrics;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
+import io.barnabas.broker.client.http.HttpStatus;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.time.Timer;
@@ -199,14 +199,14 @@ public final class OtlpExporter implements AutoCloseable {
     }
 
     private static boolean mayBeDueToOnePush(int status) {
-        return status == HttpURLConnection.HTTP_BAD_REQUEST || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE;
+        return status == HttpStatus.BAD_REQUEST || status == HttpStatus.CONTENT_TOO_LARGE;
     }
 
     private OtlpResponse post(List<byte[]> batch) throws IOException {
         // Messages that follow each other are one message with the entries of all.
         var body = new ByteArrayOutputStream();
         batch.forEach(body::writeBytes);
-        // Sockets have no timeout for writing, and none for a whole response.
+        // The HTTP client alone would give a response that trickles three times as long.
         var deadline = later(TIMEOUT_MS, endpoint::abort);
         try {
             return endpoint.post(body.toByteArray());

@@ -140,7 +140,7 @@ class ClientTelemetryIT {
     void theResponseHasTheEndpointsRetryAfter() throws Exception {
         try (var collector = new MockCollector()) {
             collector.stall().complete(429);
-            var endpoint = new HttpEndpoint(
+            var endpoint = new OtlpHttpEndpoint(
                     OtlpUrl.of(TestBroker.config(Map.of(KEY, collector.url()))).orElseThrow());
             assertEquals(new OtlpResponse(429, "1", 0, ""), endpoint.post(new byte[0]));
         }
@@ -150,7 +150,7 @@ class ClientTelemetryIT {
     void abortingEndsARequestThatGetsNoResponse() throws Exception {
         try (var collector = new MockCollector()) {
             var unused = collector.stall();
-            var endpoint = new HttpEndpoint(
+            var endpoint = new OtlpHttpEndpoint(
                     OtlpUrl.of(TestBroker.config(Map.of(KEY, collector.url()))).orElseThrow());
             var failure = CompletableFuture.supplyAsync(
                     () -> assertThrows(IOException.class, () -> endpoint.post(new byte[0])),
@@ -165,7 +165,7 @@ class ClientTelemetryIT {
     @MethodSource("io.barnabas.harness.TricklingServer#beginnings")
     void abortingEndsAResponseThatTrickles(String beginning) throws Exception {
         try (var server = new TricklingServer(beginning)) {
-            var endpoint = new HttpEndpoint(
+            var endpoint = new OtlpHttpEndpoint(
                     OtlpUrl.of(TestBroker.config(Map.of(KEY, server.url()))).orElseThrow());
             var failure = CompletableFuture.supplyAsync(
                     () -> assertThrows(IOException.class, () -> endpoint.post(new byte[0])),

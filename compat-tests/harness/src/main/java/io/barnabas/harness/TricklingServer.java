@@ -26,7 +26,7 @@ public final class TricklingServer implements Closeable {
                 socket -> new Thread(() -> trickle(socket, beginning)).start());
     }
 
-    /** Beginnings of responses. HttpURLConnection takes a different code path for each. */
+    /** Beginnings of responses. A client takes a different code path for each. */
     public static List<String> beginnings() {
         return List.of(
                 "HTTP/1.1 200 OK\r\nEndless: ",

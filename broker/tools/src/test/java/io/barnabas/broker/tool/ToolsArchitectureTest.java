@@ -1,5 +1,7 @@
 package io.barnabas.broker.tool;
 
+import java.net.URL;
+
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -47,6 +49,29 @@ class ToolsArchitectureTest {
                                 "io.barnabas.broker.text..",
                                 "io.barnabas.broker.tool..")))
                 .check(classes);
+    }
+
+    /** Only that client limits the time and the size of a whole response. */
+    @Test
+    void nodesAndToolsHaveOneHttpClient() {
+        var product = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("-tests.jar"))
+                .importPackages("io.barnabas.broker", "io.barnabas.storage", "io.barnabas.metadata");
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..client.http")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("java.net.http")
+                .check(product);
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("javax?\\.net\\..*Https?URLConnection")
+                .orShould()
+                .callMethodWhere(target(owner(type(URL.class))).and(target(nameMatching("openConnection|openStream"))))
+                .check(product);
     }
 
     /** The rehearsal exists to send raw requests, so that the JVM archives the classes that answer them. */

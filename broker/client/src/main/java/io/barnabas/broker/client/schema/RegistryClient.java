@@ -1,7 +1,6 @@
 package io.barnabas.broker.client.schema;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.security.GeneralSecurityException;
@@ -14,10 +13,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.barnabas.broker.client.security.HttpTarget;
+import io.barnabas.broker.client.http.BoundedHttpClient;
+import io.barnabas.broker.client.http.CallLimits;
+import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.http.OutgoingRequest;
+import io.barnabas.broker.client.http.ReceivedResponse;
+import io.barnabas.broker.client.http.ResponseTooLargeException;
+import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 
@@ -92,19 +97,22 @@ public final class RegistryClient {
      */
     Object get(AtomicInteger server, String path, String what) throws IOException {
         IOException failure = null;
-        HttpTarget.Response serverError = null;
+        ReceivedResponse serverError = null;
         int first = server.get();
         for (int step = 0; step < urls.size(); step++) {
             int index = (first + step) % urls.size();
             var url = urls.get(index);
             try {
-                var response = new HttpTarget(URI.create(url + path), tls(url), TIMEOUT_MS, TIMEOUT_MS)
-                        .call(authorization(url), null);
-                if (response.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                var response = BoundedHttpClient.call(
+                        OutgoingRequest.of("GET", URI.create(url + path), "application/json")
+                                .withHeaders(authorization(url)),
+                        tls(url),
+                        CallLimits.of(TIMEOUT_MS, CallLimits.MIB));
+                if (response.status() < HttpStatus.INTERNAL_ERROR) {
                     return read(response, what);
                 }
                 serverError = response;
-            } catch (HttpTarget.ResponseTooLargeException e) {
+            } catch (ResponseTooLargeException e) {
                 throw new SchemaException("The registry's answer for " + what + " has more than 1 MiB.");
             } catch (IOException e) {
                 failure = e;
@@ -117,17 +125,17 @@ public final class RegistryClient {
         return read(serverError, what);
     }
 
-    private static Object read(HttpTarget.Response response, String what) {
+    private static Object read(ReceivedResponse response, String what) {
         try {
             return switch (response.status()) {
-                case HttpURLConnection.HTTP_OK -> JSON.std.anyFrom(response.body());
-                case HttpURLConnection.HTTP_NOT_FOUND -> {
-                    boolean isRegistry = response.body().contains("error_code");
+                case HttpStatus.OK -> JSON.std.anyFrom(response.text());
+                case HttpStatus.NOT_FOUND -> {
+                    boolean isRegistry = response.text().contains("error_code");
                     throw new SchemaException(
                             "The registry does not have " + what + "." + (isRegistry ? "" : " Check its URL."),
                             isRegistry);
                 }
-                case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
+                case HttpStatus.UNAUTHORIZED, HttpStatus.FORBIDDEN ->
                     throw new SchemaException("The registry refuses " + what + " (HTTP status " + response.status()
                             + "). Check basic.auth.user.info or bearer.auth.token in the client file.");
                 default ->
@@ -138,9 +146,9 @@ public final class RegistryClient {
         }
     }
 
-    private SSLSocketFactory tls(URI url) throws IOException {
+    private Optional<SSLContext> tls(URI url) throws IOException {
         try {
-            return url.getScheme().equalsIgnoreCase("https") ? HttpTarget.tls(settings) : null;
+            return OutgoingRequest.usesTls(url) ? Optional.of(KeyStores.httpsContext(settings)) : Optional.empty();
         } catch (GeneralSecurityException | SettingsException e) {
             throw new IOException("The keys " + PREFIX + "ssl.* cannot be used: " + e.getMessage(), e);
         }

@@ -1,9 +1,8 @@
 package io.barnabas.broker.client.schema;
 
-import java.net.URLEncoder;
 import java.util.regex.Pattern;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.barnabas.broker.client.http.OutgoingRequest;
 
 /**
  * A subject, written {@code :.CONTEXT:NAME} or {@code NAME}. Each context of a registry has its own subjects and ids.
@@ -24,7 +23,7 @@ public record SubjectName(String context, String name) {
     }
 
     String inUrl() {
-        return URLEncoder.encode(toString(), UTF_8).replace("+", "%20");
+        return OutgoingRequest.escaped(toString());
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -210,5 +211,12 @@ public final class KeyStores {
         } catch (GeneralSecurityException | IOException e) {
             throw new SettingsException("The truststore cannot be used: " + e.getMessage(), e);
         }
+    }
+
+    /** The context of an HTTPS client, from the keys {@code ssl.*}. */
+    public static SSLContext httpsContext(SecuritySettings settings) throws GeneralSecurityException {
+        var context = SSLContext.getInstance("TLS");
+        context.init(keyManagers(settings), trustManagers(settings), null);
+        return context;
     }
 }

@@ -2,7 +2,6 @@ package io.barnabas.broker.client.security;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -10,9 +9,15 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 
+import io.barnabas.broker.client.http.BoundedHttpClient;
+import io.barnabas.broker.client.http.CallLimits;
+import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.http.OutgoingRequest;
+import io.barnabas.broker.client.http.ReceivedResponse;
 import io.barnabas.broker.text.TextReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -23,17 +28,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * the same reason, redirects are not followed.
  */
 public final class OAuthUrl {
-    static final int MAX_BYTES = HttpTarget.MAX_BYTES;
+    static final int MAX_BYTES = CallLimits.MIB;
 
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final int DEFAULT_TIMEOUT_MS = 10_000;
 
     private final URI uri;
-    private final int connectTimeoutMs;
-    private final int readTimeoutMs;
-
-    /** Null unless the scheme is https. */
-    private final SSLSocketFactory tls;
+    private final CallLimits limits;
+    private final Optional<SSLContext> tls;
 
     /** @param jaas its options {@code ssl.*} say whom to trust under https */
     public OAuthUrl(SecuritySettings settings, String key, JaasEntry jaas) {
@@ -44,9 +46,11 @@ public final class OAuthUrl {
             throw new SettingsException("The URL in " + name + " is not allowed. Add it, letter by letter, to -D"
                     + ALLOWED_URLS + "=URL,URL in KAFKA_OPTS.");
         }
-        connectTimeoutMs = timeout(settings, "sasl.login.connect.timeout.ms");
-        readTimeoutMs = timeout(settings, "sasl.login.read.timeout.ms");
-        tls = uri.getScheme().equalsIgnoreCase("https") ? tls(SecuritySettings.of(jaas.options())) : null;
+        limits = new CallLimits(
+                timeout(settings, "sasl.login.connect.timeout.ms"),
+                timeout(settings, "sasl.login.read.timeout.ms"),
+                MAX_BYTES);
+        tls = OutgoingRequest.usesTls(uri) ? Optional.of(tls(SecuritySettings.of(jaas.options()))) : Optional.empty();
     }
 
     private static URI parse(String name, String text) {
@@ -74,9 +78,9 @@ public final class OAuthUrl {
         return ms <= 0 ? DEFAULT_TIMEOUT_MS : (int) Math.min(ms, Integer.MAX_VALUE);
     }
 
-    private static SSLSocketFactory tls(SecuritySettings options) {
+    private static SSLContext tls(SecuritySettings options) {
         try {
-            return HttpTarget.tls(options);
+            return KeyStores.httpsContext(options);
         } catch (GeneralSecurityException | SettingsException e) {
             throw new SettingsException("The JAAS options ssl.* of OAUTHBEARER cannot be used: " + e.getMessage(), e);
         }
@@ -91,11 +95,11 @@ public final class OAuthUrl {
         if (isFile()) {
             return read(Path.of(uri.getPath()));
         }
-        var response = call(Map.of(), null);
-        if (response.status() != HttpURLConnection.HTTP_OK) {
+        var response = BoundedHttpClient.call(request("GET"), tls, limits);
+        if (response.status() != HttpStatus.OK) {
             throw new IOException(this + " responds with the HTTP status " + response.status() + ".");
         }
-        return response.body();
+        return response.text();
     }
 
     static String read(Path file) throws IOException {
@@ -109,9 +113,15 @@ public final class OAuthUrl {
         }
     }
 
-    /** @param form the body of a POST; null for GET */
-    HttpTarget.Response call(Map<String, String> headers, String form) throws IOException {
-        return new HttpTarget(uri, tls, connectTimeoutMs, readTimeoutMs).call(headers, form);
+    ReceivedResponse post(Map<String, String> headers, String form) throws IOException {
+        var request = request("POST")
+                .withHeaders(headers)
+                .withBody("application/x-www-form-urlencoded", form.getBytes(UTF_8));
+        return BoundedHttpClient.call(request, tls, limits);
+    }
+
+    private OutgoingRequest request(String method) {
+        return OutgoingRequest.of(method, uri, "application/json");
     }
 
     private static String text(InputStream in) throws IOException {
@@ -124,6 +134,6 @@ public final class OAuthUrl {
         if (isFile()) {
             return uri.getPath();
         }
-        return HttpTarget.shown(uri);
+        return OutgoingRequest.shown(uri);
     }
 }

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.http.ReceivedResponse;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Gets tokens from an OAuth server, and keeps one for all connections until it is time to renew it. */
@@ -25,7 +27,7 @@ final class TokenEndpoint implements TokenSource {
     private final CredentialRenewal<String> renewal;
 
     private interface Request {
-        HttpTarget.Response send() throws IOException;
+        ReceivedResponse send() throws IOException;
     }
 
     /** @param assertionIsGrant whether to use the grant jwt-bearer in place of client_credentials */
@@ -61,7 +63,7 @@ final class TokenEndpoint implements TokenSource {
 
     private Request withAssertion(SecuritySettings settings, String form, String field) {
         var assertions = new ClientAssertions(settings);
-        return () -> url.call(Map.of(), form + "&" + field + "=" + encode(assertions.next()));
+        return () -> url.post(Map.of(), form + "&" + field + "=" + encode(assertions.next()));
     }
 
     /** Kafka encodes nothing here unless it is told to, and people's secrets and scopes are written to fit that. */
@@ -71,7 +73,7 @@ final class TokenEndpoint implements TokenSource {
                 Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
         var form = CLIENT_CREDENTIALS
                 + scope.map(text -> "&scope=" + (encodes ? encode(text) : text)).orElse("");
-        return () -> url.call(headers, form);
+        return () -> url.post(headers, form);
     }
 
     private static String field(String name, Optional<String> value) {
@@ -84,7 +86,7 @@ final class TokenEndpoint implements TokenSource {
 
     private CredentialRenewal.Lease<String> fetch() throws IOException {
         var response = request.send();
-        var members = JsonWebTokens.object(response.body()).orElse(Map.of());
+        var members = JsonWebTokens.object(response.text()).orElse(Map.of());
         if (response.status() / 100 != 2) {
             // Only the code is shown, because a server's description can repeat the request.
             var code = members.get("error") instanceof String text && text.matches("[a-z_]{1,40}") ? ", " + text : "";

@@ -1,13 +1,15 @@
 package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.util.Optional;
 
 import io.barnabas.broker.client.admin.RebalanceTables;
+import io.barnabas.broker.client.http.BoundedHttpClient;
+import io.barnabas.broker.client.http.CallLimits;
+import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.http.NoResponseException;
+import io.barnabas.broker.client.http.OutgoingRequest;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;
@@ -23,7 +25,7 @@ final class RebalancesCommand {
     private static final String GROUP = "group";
     private static final String LIMIT = "limit";
     private static final String DEFAULT_ADMIN = "http://127.0.0.1:9644";
-    private static final int TIMEOUT_MS = 10_000;
+    private static final CallLimits LIMITS = CallLimits.of(10_000, 64 * CallLimits.MIB);
 
     static final Command REBALANCES = new Command(
             "group rebalances",
@@ -96,16 +98,17 @@ final class RebalancesCommand {
 
     private static void showPage(String admin, Call call, Optional<String> group) throws IOException {
         String path = group.isPresent()
-                ? "/groups/" + escaped(group.get()) + "/rebalances"
+                ? "/groups/" + OutgoingRequest.escaped(group.get()) + "/rebalances"
                 : "/groups"
                         + last(call, LIMIT)
-                                .map(limit -> "?limit=" + escaped(limit))
+                                .map(limit -> "?limit=" + OutgoingRequest.escaped(limit))
                                 .orElse("");
         try {
             print(URI.create((admin.contains("://") ? admin : "http://" + admin).replaceAll("/+$", "") + path), call);
-        } catch (IOException | IllegalArgumentException | ClassCastException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new IOException(
-                    "Cannot get an answer from " + admin + " (" + e.getMessage()
+                    "Cannot get an answer from " + admin + " ("
+                            + (e instanceof NoResponseException ? e.getCause() : e).getMessage()
                             + "). Check that the broker runs and that --admin is the address in its admin.listeners.",
                     e);
         }
@@ -115,24 +118,12 @@ final class RebalancesCommand {
         return call.values(option).stream().reduce((earlier, later) -> later);
     }
 
-    private static String escaped(String text) {
-        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
-    }
-
     private static void print(URI page, Call call) throws IOException {
-        var connection = (HttpURLConnection) page.toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(TIMEOUT_MS);
-        if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-            try (InputStream body = connection.getInputStream()) {
-                body.transferTo(call.out());
-            }
-            return;
+        var response = BoundedHttpClient.download(page, LIMITS);
+        if (response.status() != HttpStatus.OK) {
+            String why = new String(response.body(), UTF_8).strip();
+            throw new ApiException(ErrorCode.INVALID_REQUEST, why.isEmpty() ? "status " + response.status() : why);
         }
-        try (InputStream body = connection.getErrorStream()) {
-            String why = body == null ? "" : new String(body.readAllBytes(), UTF_8).strip();
-            throw new ApiException(
-                    ErrorCode.INVALID_REQUEST, why.isEmpty() ? "status " + connection.getResponseCode() : why);
-        }
+        call.out().write(response.body());
     }
 }

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
 
-import javax.net.ssl.HttpsURLConnection;
-
-import io.barnabas.broker.client.security.HttpTarget;
+import io.barnabas.broker.client.http.BoundedHttpClient;
+import io.barnabas.broker.client.http.CallLimits;
+import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.http.NoResponseException;
+import io.barnabas.broker.client.http.ResponseTooLargeException;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.pacing.ExponentialBackoff;
 
@@ -35,31 +37,38 @@ interface MavenRepository {
                     "--repository needs a folder, or a URL of http or https without a user, a password or a query.");
         }
         var base = URI.create(text.replaceFirst("/*$", "/"));
-        var tls = base.getScheme().equalsIgnoreCase("https") ? HttpsURLConnection.getDefaultSSLSocketFactory() : null;
-        return jar ->
-                download(new HttpTarget(base.resolve(jar.path()), tls, TIMEOUT_MS, TIMEOUT_MS), jar.bytes(), pause);
+        return jar -> download(base.resolve(jar.path()), jar.bytes(), pause);
     }
 
     /** One failure among so many requests is common, and the build of an image would then begin with the first jar again. */
-    private static byte[] download(HttpTarget target, int bytes, ObjLongConsumer<String> pause) {
+    private static byte[] download(URI url, int bytes, ObjLongConsumer<String> pause) {
+        // The page for an error may be larger than a small file.
+        var limits = CallLimits.of(TIMEOUT_MS, Math.max(bytes, CallLimits.MIB));
         for (int failures = 0; ; failures++) {
+            String problem;
+            boolean isTemporary = true;
             try {
-                return target.download(bytes);
-            } catch (IOException e) {
-                if (failures == RETRIES || !isTemporary(e)) {
-                    throw new CommandRefusedException(
-                            e.getMessage()
-                                    + " Run the command again to continue, or name another Maven repository with --repository.");
+                var response = BoundedHttpClient.download(url, limits);
+                int status = response.status();
+                if (status != HttpStatus.OK) {
+                    problem = "The request to " + url + " failed (HTTP status " + status + ").";
+                    isTemporary = status == HttpStatus.TOO_MANY_REQUESTS || status >= HttpStatus.INTERNAL_ERROR;
+                } else if (response.body().length < bytes) {
+                    problem = "The response of " + url + " has only " + response.body().length + " of " + bytes
+                            + " bytes.";
+                } else {
+                    return response.body();
                 }
-                pause.accept(e.getMessage(), BACKOFF.pauseMs(failures));
+            } catch (NoResponseException | ResponseTooLargeException e) {
+                problem = e.getMessage();
+                isTemporary = e instanceof NoResponseException;
             }
+            if (failures == RETRIES || !isTemporary) {
+                throw new CommandRefusedException(problem
+                        + " Run the command again to continue, or name another Maven repository with --repository.");
+            }
+            pause.accept(problem, BACKOFF.pauseMs(failures));
         }
-    }
-
-    private static boolean isTemporary(IOException failure) {
-        return failure instanceof HttpTarget.HttpStatusException status
-                ? status.isTemporary()
-                : !(failure instanceof HttpTarget.ResponseTooLargeException);
     }
 
     private static MavenRepository inFolder(Path folder) {

@@ -1,0 +1,2 @@
+/** The one HTTP client of the nodes and the commands. */
+package io.barnabas.broker.client.http;
