@@ -2,6 +2,7 @@ package io.barnabas.broker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.controlplane.channel.Forwarding;
@@ -18,6 +19,7 @@ final class BrokerParts {
     private final TransactionsPart transactions;
     private final MirrorPart mirror;
     private final TierPart tier;
+    private final Optional<RegistryPart> registry;
 
     /** Adds each part to {@code started} at once, so that it is closed even if a later one cannot be created. */
     BrokerParts(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
@@ -38,6 +40,10 @@ final class BrokerParts {
         mirror = add(new MirrorPart(context, replicas));
         tier = add(new TierPart(context, replicas, logs));
         add(new BackupPart(context, replicas, tier, groups, transactions, share, autoTopics));
+        var schemaLog = add(new SchemaLogPart(environment, replicas.partitions()));
+        registry = context.config().list("schema.registry.listeners").isEmpty()
+                ? Optional.empty()
+                : Optional.of(add(new RegistryPart(context, cluster, schemaLog)));
         add(new ClientMetricsPart(context, cluster));
         add(new ReportsPart(context, logs, cluster, groups, transactions, shareFetch));
     }
@@ -73,6 +79,10 @@ final class BrokerParts {
 
     MirrorPart mirror() {
         return mirror;
+    }
+
+    Optional<RegistryPart> registry() {
+        return registry;
     }
 
     TierPart tier() {

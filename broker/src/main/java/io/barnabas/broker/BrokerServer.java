@@ -1,6 +1,7 @@
 package io.barnabas.broker;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -35,6 +36,7 @@ import io.barnabas.broker.history.HistoryAbandonment;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.history.PositionWriter;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.telemetry.PoolGauges;
@@ -231,6 +233,7 @@ public final class BrokerServer implements AutoCloseable {
                 parts.share()::apply,
                 cluster()::apply,
                 parts.mirror()::apply,
+                change -> parts.registry().ifPresent(registry -> registry.apply(change)),
                 lifecycle::apply,
                 logEnds::apply,
                 diskReporter::apply,
@@ -274,6 +277,11 @@ public final class BrokerServer implements AutoCloseable {
     /** The logs of this broker; null until {@link #join} has opened them. */
     LogStore logs() {
         return logs;
+    }
+
+    /** The state of the schema registry; empty if that is off. Precondition: {@link #join} was called. */
+    public Optional<RegistryStore> registryStore() {
+        return parts.registry().map(RegistryPart::store);
     }
 
     /** Share state and dead letters. Precondition: {@link #join} was called. */

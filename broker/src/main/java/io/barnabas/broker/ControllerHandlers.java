@@ -42,6 +42,7 @@ import io.barnabas.broker.handler.controller.ControllerRegistrationHandler;
 import io.barnabas.broker.handler.controller.DiskUsageHandler;
 import io.barnabas.broker.handler.controller.ForwardToControllerHandler;
 import io.barnabas.broker.handler.controller.FullLogDirsHandler;
+import io.barnabas.broker.handler.controller.MetadataReadIndexHandler;
 import io.barnabas.broker.handler.controller.ReplicaLogEndsHandler;
 import io.barnabas.broker.handler.controller.ScopedCalls;
 import io.barnabas.broker.handler.controller.StopMirrorHandler;
@@ -115,6 +116,7 @@ final class ControllerHandlers {
         onObservers.accept(observers);
         handlers.add(
                 new DescribeQuorumHandler(new QuorumDescription(quorum::describe, cluster, self, observers, clock)));
+        handlers.add(new MetadataReadIndexHandler(quorum, controller::image));
         handlers.add(new UpdateFeaturesHandler(settings.confirming(call(controller::updateFeatures))));
         handlers.add(new BrokerRegistrationHandler(call(controller::registerBroker)));
         handlers.add(new BrokerHeartbeatHandler(observers));

@@ -10,6 +10,8 @@ public enum Lane {
     SHARE_STATE,
     /** Records for dead-letter topics. They may be large, and wait for other replicas too. */
     DEAD_LETTERS,
+    /** Reads and appends of the schema registry, which wait for new records or for other replicas. */
+    SCHEMAS,
     /** The steps of backups and restores. A response may wait minutes for uploads. */
     BACKUP,
     /** Requests with large responses, or large requests: records and snapshots. */

@@ -305,6 +305,16 @@ final class SimulatedQuorum {
         }
 
         @Override
+        public CompletionStage<Void> confirmLead() {
+            if (leader != this || knownTerm != term || !canLead(this)) {
+                return Quorum.super.confirmLead();
+            }
+            var confirmed = new CompletableFuture<Void>();
+            events.afterNs(events.between(0, MAX_COMMIT_NS), () -> process.run(() -> confirmed.complete(null)));
+            return confirmed;
+        }
+
+        @Override
         public QuorumState describe() {
             Map<Integer, QuorumState.Follower> followers = new HashMap<>();
             for (var other : members.values()) {

@@ -468,6 +468,29 @@ public final class JRaftQuorum implements Quorum {
         return stage;
     }
 
+    @Override
+    public CompletionStage<Void> confirmLead() {
+        if (node == null || !node.isLeader()) {
+            return Quorum.super.confirmLead();
+        }
+        var confirmed = new CompletableFuture<Void>();
+        try {
+            node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_TIMEOUT) {
+                @Override
+                public void run(Status status, long index, byte[] context) {
+                    if (status.isOk()) {
+                        confirmed.complete(null);
+                    } else {
+                        confirmed.completeExceptionally(new IOException(status.getErrorMsg()));
+                    }
+                }
+            });
+        } catch (IllegalStateException e) {
+            confirmed.completeExceptionally(new IOException("This node is stopping.", e));
+        }
+        return confirmed;
+    }
+
     /**
      * Makes the leader send a message to all followers at once. Followers learn from the leader's next message that a
      * batch is committed, and the next heartbeat could be much later.

@@ -25,6 +25,14 @@ public interface Quorum extends AutoCloseable {
      */
     CompletionStage<Long> propose(byte[] recordBatch, long term);
 
+    /**
+     * Asks a majority of the voters whether this node still leads, and fails if not. When the stage completes, on any
+     * thread, the listener has all batches that any leader committed before this call.
+     */
+    default CompletionStage<Void> confirmLead() {
+        return CompletableFuture.failedFuture(new IOException("This node does not lead."));
+    }
+
     /** The state of the quorum as this node knows it. Sends no requests. */
     QuorumState describe();
 

@@ -33,6 +33,8 @@ public enum HeapShare {
     SHARE_RANGES(Use.RESERVE, 0.25),
     /** The same ranges in the leaders of the partitions. */
     SHARE_WINDOWS(Use.RESERVE, 0.25),
+    /** The image of the schema registry. */
+    SCHEMAS(Use.RESERVE, 0.1),
 
     FETCH_SESSIONS(Use.POOL, 2),
     SHARE_SESSIONS(Use.POOL, 2),

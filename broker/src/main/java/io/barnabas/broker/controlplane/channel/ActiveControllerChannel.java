@@ -11,6 +11,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.channel.ControllerChannel.Answer;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
@@ -213,6 +214,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
             return switch (ApiKey.of(request.apiKey()).orElseThrow()) {
                 case CREATE_TOPICS -> 1;
                 case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> 2;
+                case METADATA_READ_INDEX -> 3;
                 default -> 0;
             };
         }

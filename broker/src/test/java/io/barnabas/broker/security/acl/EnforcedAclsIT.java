@@ -37,6 +37,7 @@ import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.AlterMoveJobRequest;
 import io.barnabas.protocol.message.AlterTierRequest;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.AppendSchemaLogRequest;
 import io.barnabas.protocol.message.BackupStepRequest;
 import io.barnabas.protocol.message.BeginQuorumEpochRequest;
 import io.barnabas.protocol.message.CompactionProgressRequest;
@@ -68,6 +69,7 @@ import io.barnabas.protocol.message.ForwardToControllerResponse;
 import io.barnabas.protocol.message.FullLogDirsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.MetadataFeedRequest;
+import io.barnabas.protocol.message.MetadataReadIndexRequest;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.NodeReportRequest;
@@ -77,6 +79,7 @@ import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.RaftMessageRequest;
+import io.barnabas.protocol.message.ReadSchemaLogRequest;
 import io.barnabas.protocol.message.ReplicaLogEndsRequest;
 import io.barnabas.protocol.message.RestoreTopicRequest;
 import io.barnabas.protocol.message.StopMirrorRequest;
@@ -538,6 +541,9 @@ class EnforcedAclsIT {
                 new BackupStepRequest().step((byte) -1),
                 new AlterBackupRequest().brokerId(UNKNOWN_NODE),
                 new CompactionProgressRequest(),
+                new ReadSchemaLogRequest(),
+                new AppendSchemaLogRequest(),
+                new MetadataReadIndexRequest(),
                 new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE),
                 new StopMirrorRequest().brokerId(UNKNOWN_NODE));
@@ -566,7 +572,10 @@ class EnforcedAclsIT {
         }
         allow("node", AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER);
         for (var request : ofNodes) {
-            int port = request instanceof CompactionProgressRequest || request instanceof BackupStepRequest
+            int port = request instanceof CompactionProgressRequest
+                            || request instanceof BackupStepRequest
+                            || request instanceof ReadSchemaLogRequest
+                            || request instanceof AppendSchemaLogRequest
                     ? nodes.brokerPort(1)
                     : nodes.controllerPort(1);
             for (var user : List.of("nobody", "operator", "node")) {

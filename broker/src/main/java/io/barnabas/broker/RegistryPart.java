@@ -1,0 +1,50 @@
+package io.barnabas.broker;
+
+import java.util.List;
+
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.InternalTopic;
+import io.barnabas.broker.registry.store.RegistryRoom;
+import io.barnabas.broker.registry.store.RegistryStore;
+import io.barnabas.broker.registry.store.SchemaLogClient;
+import io.barnabas.broker.registry.store.TopicRegistryStore;
+import io.barnabas.broker.telemetry.PoolGauges;
+import io.barnabas.metadata.image.MetadataChange;
+/** The schema registry. A broker has this part only if {@code schema.registry.listeners} is set. */
+final class RegistryPart implements BrokerPart {
+    private final BrokerContext context;
+    private final Cluster cluster;
+    private final RegistryRoom room;
+    private final TopicRegistryStore store;
+
+    RegistryPart(BrokerContext context, Cluster cluster, SchemaLogPart log) {
+        this.context = context;
+        this.cluster = cluster;
+        var environment = context.environment();
+        var client =
+                new SchemaLogClient(cluster, context.controller(), context.peers(), log.reads(), log.appends(), (short)
+                        InternalTopic.OFFSETS.replicas(context.config()));
+        room = new RegistryRoom(context.stateBudget(), environment.clock());
+        store = new TopicRegistryStore(
+                client, environment.threads(), environment.timer(), environment.clock(), room::replace);
+    }
+
+    RegistryStore store() {
+        return store;
+    }
+
+    void apply(MetadataChange change) {
+        cluster.applied(change.after().index()).thenRun(store::metadataChanged);
+    }
+
+    @Override
+    public void registerMetrics() {
+        context.telemetry().source(store::metrics);
+        PoolGauges.register(context.telemetry(), List.of(room.pool()));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}
