@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.metadata.controller.RecordBatchCodec;
+import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.NewestBackup;
 import io.barnabas.metadata.image.TiersImage;
@@ -23,6 +24,7 @@ import io.barnabas.protocol.message.AlterBackupRequest;
 import io.barnabas.protocol.message.AlterBackupResponse;
 import io.barnabas.protocol.message.BackupJobResponse;
 import io.barnabas.protocol.message.BackupStepRequest;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.tier.BackupAction;
 import io.barnabas.protocol.tier.BackupData;
 import io.barnabas.protocol.tier.BackupData.BackupPage;
@@ -67,13 +69,16 @@ final class BackupRun implements BackupTask {
             var plan = new BackupJobResponse().cluster(image.tiers().storeName());
             var local = SavedTopics.of(image)
                     .map(TopicImage::name)
-                    .filter(name -> !TiersImage.isTiered(image, name))
+                    .filter(name -> !TiersImage.isTiered(image, name) && !isOfRegistry(image, name))
                     .toList();
             plan.notes()
                     .add("Backs up "
                             + BackupPhrases.count(SavedTopics.tiered(image).count(), "tiered topic")
                             + ", the offsets of all groups, configs, ACLs"
                             + (withUsers ? ", quotas and users." : " and quotas."));
+            if (isOfRegistry(image, SchemaTopic.NAME) && !TiersImage.isTiered(image, SchemaTopic.NAME)) {
+                plan.notes().add("It also tiers _schemas, because records cannot be read without their schemas.");
+            }
             if (!local.isEmpty()) {
                 plan.notes()
                         .add("The records of these topics are left out, because they lack " + TiersImage.ENABLE_KEY
@@ -96,6 +101,15 @@ final class BackupRun implements BackupTask {
                 .thenCompose(layout -> hold())
                 .thenCompose(done -> whileHeld())
                 .whenComplete((result, failure) -> backup = null);
+    }
+
+    /** The controller tiers such a topic when it grants the hold. */
+    private boolean isOfRegistry(MetadataImage image, String topic) {
+        return topic.equals(SchemaTopic.NAME)
+                && image.topics().byName(topic) != null
+                && TopicConfigs.resolved(context.config(), image.configs().of(ConfigsImage.ResourceType.TOPIC, topic))
+                        .get("cleanup.policy")
+                        .contains("compact");
     }
 
     private CompletableFuture<?> hold() {
@@ -238,6 +252,9 @@ final class BackupRun implements BackupTask {
                         .map(topic -> cuts.withRecords(SavedTopics.save(image, topic, defaults)))
                         .toList())
                 .problems(cuts.problems())
+                .schemaTopicId(image.schemaTopic().topicId())
+                .schemaGapSeries(image.schemaTopic().gapSeries())
+                .schemaGaps(image.schemaTopic().gaps())
                 .protectiveConfigs(SavedProtectiveConfigs.save(context.config()))
                 .settingPages(SavedSettings.of(image, withUsers));
         long completeMs = name.timeMs();

@@ -90,6 +90,12 @@ final class CutTopics {
                 .add(cut.name()));
         boolean wasNotTiered = topic.tiered() && own.isEmpty() && held.topics().byId(topic.topicId()) != null;
         boolean isDelayed = wasNotTiered || own.stream().anyMatch(cut -> cut.is(CutState.DELAYED));
+        if (image.schemaTopic().protects(topic.name()) && (isDelayed || !topic.tiered())) {
+            lackingByReason.put(
+                    "It was not tiered throughout the backup. The controllers need remote.store.url too.",
+                    List.of(new TopicPartition(topic.name(), 0)));
+            return topic.behind(true);
+        }
         return topic.behind(isDelayed || !failed.isEmpty())
                 .delayed(isDelayed && failed.isEmpty())
                 .mayBeAhead(own.stream().anyMatch(CutProgress::mayBeAhead))

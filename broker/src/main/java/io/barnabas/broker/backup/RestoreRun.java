@@ -44,6 +44,7 @@ final class RestoreRun implements BackupTask {
     // heap.
     private StoredBackup chosen;
     private List<PlannedTopic> topics;
+    private int schemaGaps;
     private boolean withDefaults;
     /** False once a restore of this backup has added them, because the operator may have removed some since. */
     private boolean withSettings;
@@ -93,6 +94,10 @@ final class RestoreRun implements BackupTask {
         step = "checking the objects";
         return new TopicsPlanner(context, image, request, chosen.name(), findings)
                 .plan(withoutExcluded(backup))
+                .thenCompose(planned -> context.threads().call(() -> {
+                    schemaGaps = new RestoredSchemaIds(context, chosen.name(), backup, planned).plan(image, findings);
+                    return planned;
+                }))
                 .thenCompose(planned -> {
                     topics = planned;
                     withDefaults = SavedTopics.of(image).count()
@@ -202,6 +207,7 @@ final class RestoreRun implements BackupTask {
                             Map.entry("restoring configs and quotas", () -> settings.addLimits(this::leftOut)),
                             Map.entry("restoring the offsets of the groups", offsets::clearOthers),
                             Map.entry("restoring the offsets of the groups", () -> offsets.commit(this::leftOut)),
+                            Map.entry("creating the topics", this::noteSchemaGaps),
                             Map.entry("creating the topics", () -> createTopics(backup, false, problems::add)),
                             Map.entry("restoring share groups", () -> offsets.startShareGroups(this::leftOut)),
                             Map.entry("restoring share groups", () -> note(BackupAction.NOTE_OFFSETS, backup)),
@@ -214,6 +220,17 @@ final class RestoreRun implements BackupTask {
                     });
                 })
                 .thenApply(done -> response().problems(List.copyOf(problems)).notes(List.copyOf(accepted)));
+    }
+
+    private CompletableFuture<?> noteSchemaGaps() {
+        if (schemaGaps == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.threads().call(() -> {
+            new SchemaGapNotes(context.tier().store())
+                    .write(context.tiers().mark().verify(), schemaGaps, chosen.name());
+            return null;
+        });
     }
 
     private void leftOut(String sentence) {
@@ -238,6 +255,9 @@ final class RestoreRun implements BackupTask {
                         requestOf(backup)
                                 .validateOnly(validateOnly)
                                 .nextProducerId(backup.nextProducerId())
+                                .schemaTopicId(backup.schemaTopicId())
+                                .schemaGapSeries(backup.schemaGapSeries())
+                                .schemaGaps(schemaGaps)
                                 .topics(portion.stream()
                                         .map(PlannedTopic::toRequest)
                                         .toList()))

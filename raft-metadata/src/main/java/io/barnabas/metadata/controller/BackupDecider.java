@@ -23,8 +23,14 @@ final class BackupDecider {
     private final LogStartHold hold;
     private final RestoredTopicsDecider topics;
     private final RestoredSettingsDecider settings;
+    private final SchemaTopicDecider schemas;
 
-    BackupDecider(LogStartHold hold, RestoredTopicsDecider topics, RestoredSettingsDecider settings) {
+    BackupDecider(
+            LogStartHold hold,
+            RestoredTopicsDecider topics,
+            RestoredSettingsDecider settings,
+            SchemaTopicDecider schemas) {
+        this.schemas = schemas;
         this.hold = hold;
         this.topics = topics;
         this.settings = settings;
@@ -50,7 +56,7 @@ final class BackupDecider {
             case NONE -> done();
             case HOLD ->
                 hold.take(image, request)
-                        ? done()
+                        ? Decision.of(schemas.coverByBackups(image), new AlterBackupResponse())
                         : refused(ErrorCode.CONCURRENT_TRANSACTIONS, "Another broker is making a backup.");
             case CHECK_HOLD ->
                 hold.isHeldBy(image, request.holdId())

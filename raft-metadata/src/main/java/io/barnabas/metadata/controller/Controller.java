@@ -364,8 +364,9 @@ public final class Controller implements AutoCloseable {
     public CompletionStage<AlterBackupResponse> alterBackup(AlterBackupRequest request) {
         return call(now -> new BackupDecider(
                         startHold,
-                        new RestoredTopicsDecider(topics, effective, dice, ids),
-                        new RestoredSettingsDecider(configs, config.rules().heap(), ids))
+                        new RestoredTopicsDecider(topics, effective, schemaTopics(), dice, ids),
+                        new RestoredSettingsDecider(configs, config.rules().heap(), ids),
+                        schemaTopics())
                 .alter(now, request));
     }
 

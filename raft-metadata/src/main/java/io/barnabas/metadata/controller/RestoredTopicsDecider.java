@@ -42,10 +42,13 @@ final class RestoredTopicsDecider {
 
     private final TopicsDecider topics;
     private final EffectiveConfigs configs;
+    private final SchemaTopicDecider schemas;
     private final Dice dice;
     private final Supplier<Uuid> ids;
 
-    RestoredTopicsDecider(TopicsDecider topics, EffectiveConfigs configs, Dice dice, Supplier<Uuid> ids) {
+    RestoredTopicsDecider(
+            TopicsDecider topics, EffectiveConfigs configs, SchemaTopicDecider schemas, Dice dice, Supplier<Uuid> ids) {
+        this.schemas = schemas;
         this.topics = topics;
         this.configs = configs;
         this.dice = dice;
@@ -74,8 +77,11 @@ final class RestoredTopicsDecider {
             try {
                 if (!isRestored(next, request, topic)) {
                     var more = create(next, request, backup, topic, room, MAX_RECORDS - records.size());
-                    next = next.applyAll(more);
+                    var withTopic = next.applyAll(more);
+                    var ofRegistry = schemas.afterRestore(withTopic, request, topic);
+                    next = withTopic.applyAll(ofRegistry);
                     records.addAll(more);
+                    records.addAll(ofRegistry);
                     created.add(topic.name());
                 }
             } catch (ApiException e) {

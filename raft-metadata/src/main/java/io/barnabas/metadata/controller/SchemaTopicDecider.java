@@ -18,6 +18,7 @@ import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AlterBackupRequest;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.barnabas.protocol.message.SchemaTopicRequest;
@@ -38,6 +39,8 @@ record SchemaTopicDecider(
     private static final String MAX_BATCH_KEY = "max.message.bytes";
     /** Escaping in JSON can make a schema of 1 MiB six times as long. */
     private static final int MAX_BATCH_BYTES = 8 << 20;
+    /** Leader epochs jump at least this far in each migration and recovery. Elections alone never come here. */
+    private static final int INHERITED_EPOCH = 100_000;
 
     Decision<SchemaTopicResponse> decide(MetadataImage image, SchemaTopicRequest request, String requester) {
         List<ApiMessage> records;
@@ -83,7 +86,55 @@ record SchemaTopicDecider(
             throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
         }
         var records = new ArrayList<ApiMessage>(creation.records());
-        records.addAll(assign(image, result.topicId(), image.schemaTopic().wasUsed() ? 1 : 0));
+        records.addAll(assign(image, result.topicId(), mayHaveLostSchemas(image) ? 1 : 0));
+        // A backup that is under way would otherwise get records without their schemas.
+        records.addAll(coverByBackups(image.applyAll(records)));
+        return records;
+    }
+
+    /** Records that were migrated, restored or kept from lost metadata may have the ids of another topic _schemas. */
+    private static boolean mayHaveLostSchemas(MetadataImage image) {
+        return image.schemaTopic().wasUsed()
+                || image.topics().all().stream()
+                        .anyMatch(topic -> topic.partition(0).leaderEpoch() >= INHERITED_EPOCH);
+    }
+
+    /** Tiers the topic of any registry, so that backups have it. It is compacted, and so stays whole on the disks. */
+    List<ApiMessage> coverByBackups(MetadataImage image) {
+        if (image.tiers().layout().isEmpty()
+                || image.topics().byName(SchemaTopic.NAME) == null
+                || !cleanupPolicy(image).contains("compact")) {
+            return List.of();
+        }
+        var change = configs.set(image, SchemaTopic.NAME, SchemaTopicRules.BACKUP_CONFIGS);
+        return change.refusal() == null ? change.records() : List.of();
+    }
+
+    /**
+     * The records that go with a restored topic. If the cluster has no schemas, any restored record may have a lost id.
+     *
+     * @param image has the restored topic already
+     */
+    List<ApiMessage> afterRestore(
+            MetadataImage image, AlterBackupRequest request, AlterBackupRequest.TopicToRestore restored) {
+        var topic = image.topics().byName(SchemaTopic.NAME);
+        var before = image.schemaTopic();
+        boolean isConcerned = topic == null
+                ? request.schemaGaps() > before.gaps()
+                : restored.name().equals(topic.name());
+        if (request.schemaGaps() <= 0 || !isConcerned) {
+            return List.of();
+        }
+        boolean isOurs = topic != null
+                && topic.partitionCount() == 1
+                && restored.sourceTopicId().equals(request.schemaTopicId());
+        var records = new ArrayList<>(isOurs ? setOwnConfigs(image) : List.of());
+        // With the backup's series, the gaps that the topic has already are not skipped again.
+        var series = request.schemaGapSeries().equals(Uuid.ZERO) ? series(image) : request.schemaGapSeries();
+        records.addAll(store(
+                image,
+                new SchemaTopicImage(
+                        isOurs ? topic.id() : Uuid.ZERO, series, Math.max(before.gaps(), request.schemaGaps()))));
         return records;
     }
 
@@ -105,11 +156,7 @@ record SchemaTopicDecider(
         if (!obstacles.isEmpty()) {
             throw new ApiException(ErrorCode.POLICY_VIOLATION, String.join(" ", obstacles));
         }
-        var change = configs.set(image, topic.name(), ownConfigs(image));
-        if (change.refusal() != null) {
-            throw new ApiException(change.refusal().error(), change.refusal().message());
-        }
-        var records = new ArrayList<>(change.records());
+        var records = new ArrayList<>(setOwnConfigs(image));
         records.addAll(assign(image, topic.id(), 1));
         records.add(newEpoch(topic));
         return records;
@@ -122,18 +169,22 @@ record SchemaTopicDecider(
                 : List.of();
     }
 
-    /**
-     * The records that let the built-in registry write a topic, or none if the id is zero.
-     *
-     * @throws ApiException if a node could not read them
-     */
-    List<ApiMessage> assign(MetadataImage image, Uuid topicId, int newGaps) {
+    private List<ApiMessage> assign(MetadataImage image, Uuid topicId, int newGaps) {
+        return store(
+                image,
+                new SchemaTopicImage(topicId, series(image), image.schemaTopic().gaps() + newGaps));
+    }
+
+    private Uuid series(MetadataImage image) {
+        return image.schemaTopic().wasUsed() ? image.schemaTopic().gapSeries() : ids.get();
+    }
+
+    /** Raises the feature level with the first record, and throws if a node could not read that. */
+    private List<ApiMessage> store(MetadataImage image, SchemaTopicImage next) {
         levelObstacle(image).ifPresent(obstacle -> {
             throw new ApiException(ErrorCode.POLICY_VIOLATION, obstacle);
         });
-        var before = image.schemaTopic();
-        var series = before.wasUsed() ? before.gapSeries() : ids.get();
-        var record = new SchemaTopicImage(topicId, series, before.gaps() + newGaps).toRecord();
+        var record = next.toRecord();
         var level = new FeatureLevelRecord()
                 .name(BarnabasVersion.FEATURE)
                 .featureLevel(BarnabasVersion.SCHEMA_REGISTRY.level());
@@ -157,13 +208,28 @@ record SchemaTopicDecider(
             obstacles.add(
                     "Topic _schemas has " + topic.partitionCount() + " partitions, but that of a registry has one.");
         }
-        var own = image.configs().of(ResourceType.TOPIC, topic.name());
-        effective.describe(image, own).stream()
-                .filter(config -> config.name().equals("cleanup.policy")
-                        && !config.value().trim().equals("compact"))
-                .forEach(config -> obstacles.add("Topic _schemas has cleanup.policy=" + config.value()
-                        + ", so it may have lost schemas. If it is complete, set cleanup.policy=compact."));
+        var policy = cleanupPolicy(image);
+        if (!policy.equals("compact")) {
+            obstacles.add("Topic _schemas has cleanup.policy=" + policy
+                    + ", so it may have lost schemas. If it is complete, set cleanup.policy=compact.");
+        }
         return obstacles;
+    }
+
+    private String cleanupPolicy(MetadataImage image) {
+        return effective.describe(image, image.configs().of(ResourceType.TOPIC, SchemaTopic.NAME)).stream()
+                .filter(config -> config.name().equals("cleanup.policy"))
+                .map(config -> config.value().trim())
+                .findFirst()
+                .orElse("");
+    }
+
+    private List<ApiMessage> setOwnConfigs(MetadataImage image) {
+        var change = configs.set(image, SchemaTopic.NAME, ownConfigs(image));
+        if (change.refusal() != null) {
+            throw new ApiException(change.refusal().error(), change.refusal().message());
+        }
+        return change.records();
     }
 
     private Optional<String> levelObstacle(MetadataImage image) {

@@ -56,10 +56,13 @@ class BackupDeciderTest {
 
     private AlterBackupResponse ask(int broker, BackupAction action, AlterBackupRequest request) {
         Supplier<Uuid> ids = () -> new Uuid(8, nextId++);
+        var schemas =
+                new SchemaTopicDecider(deciders.topics, deciders.configs, deciders.effective, deciders.features, ids);
         var decider = new BackupDecider(
                 hold,
-                new RestoredTopicsDecider(deciders.topics, deciders.effective, bound -> 0, ids),
-                new RestoredSettingsDecider(deciders.configs, deciders.rules.heap(), ids));
+                new RestoredTopicsDecider(deciders.topics, deciders.effective, schemas, bound -> 0, ids),
+                new RestoredSettingsDecider(deciders.configs, deciders.rules.heap(), ids),
+                schemas);
         var decision = decider.alter(
                 image, request.action(EnumCodes.encode(action)).brokerId(broker).brokerEpoch(broker + 10));
         image = image.applyAll(RecordBatchCodec.decode(RecordBatchCodec.encode(decision.records())));

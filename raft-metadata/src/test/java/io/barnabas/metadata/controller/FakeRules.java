@@ -24,6 +24,7 @@ final class FakeRules implements ConfigRules {
         if (type == ResourceType.TOPIC) {
             for (var key : proposed.keySet()) {
                 if (!TOPIC.containsKey(key)
+                        && !List.of("durability", "max.message.bytes").contains(key)
                         && !key.startsWith("remote.")
                         && !key.startsWith("local.")
                         && !key.endsWith(".throttled.replicas")) {

@@ -82,10 +82,14 @@ import io.barnabas.protocol.message.RaftMessageRequest;
 import io.barnabas.protocol.message.ReadSchemaLogRequest;
 import io.barnabas.protocol.message.ReplicaLogEndsRequest;
 import io.barnabas.protocol.message.RestoreTopicRequest;
+import io.barnabas.protocol.message.SchemaTopicRequest;
+import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.message.StopMirrorRequest;
 import io.barnabas.protocol.message.StrayLogsRequest;
 import io.barnabas.protocol.message.VoteRequest;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.move.EnumCodes;
+import io.barnabas.protocol.schema.SchemaTopicAction;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.protocol.wire.WireReader;
@@ -141,6 +145,9 @@ class EnforcedAclsIT {
                         "plugin.credentials")
                 .collect(Collectors.toMap(key -> key, key -> SECRET.repeat(6)));
         var users = List.of(
+                "schemas-DESCRIBE",
+                "schemas-ALTER_CONFIGS",
+                "schemas-CLUSTER_ACTION",
                 "watcher",
                 "restorer",
                 "onlooker",
@@ -634,6 +641,33 @@ class EnforcedAclsIT {
                                     .get(0)
                                     .errorCode()
                             == 0);
+        }
+    }
+
+    @Test
+    void eachActionOnTheSchemaTopicNeedsItsOwnPermission() throws Exception {
+        var needs = Map.of(
+                SchemaTopicAction.DESCRIBE,
+                AclOperation.DESCRIBE,
+                SchemaTopicAction.CREATE,
+                AclOperation.CLUSTER_ACTION,
+                SchemaTopicAction.TAKE_OVER,
+                AclOperation.ALTER_CONFIGS,
+                SchemaTopicAction.RELEASE,
+                AclOperation.ALTER_CONFIGS);
+        for (var granted : EnumSet.copyOf(needs.values())) {
+            var user = "schemas-" + granted;
+            allow(user, granted, ResourceType.CLUSTER, CLUSTER);
+            for (var action : SchemaTopicAction.values()) {
+                SchemaTopicResponse response = ask(
+                        user,
+                        new SchemaTopicRequest()
+                                .action(EnumCodes.encode(action))
+                                .validateOnly(true),
+                        0);
+                assertEquals(
+                        needs.get(action) != granted, response.errorCode() == REFUSED, user + " asks for " + action);
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import io.barnabas.broker.config.UnenforcedSecurity;
 import io.barnabas.broker.text.Size;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.storage.segment.SegmentNames;
 
 /**
@@ -49,6 +50,9 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
                 "consumer and streams groups with their offsets, transactional ids, and producers' sequence numbers"));
         if (image.topics().byName(SHARE_GROUPS) != null) {
             lines.add("share groups with their start offsets, finished records and delivery counts");
+        }
+        if (image.topics().byName(SchemaTopic.NAME) != null) {
+            lines.add("schemas with their ids. Your schema registry works on, until `barnabas schema take-over`");
         }
         addIfAny(lines, "SCRAM users", image.scram().users().size());
         addIfAny(lines, "ACLs", image.acls().size());

@@ -17,6 +17,7 @@ import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.controller.decision.SchemaTopicRules;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -28,6 +29,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.VotersRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 
@@ -129,6 +131,11 @@ public final class HandBack implements Closeable {
                 .replaceAll("-.*", "");
     }
 
+    /** Whether applications lose the built-in schema registry. */
+    public boolean releasesSchemas() {
+        return image.schemaTopic().isOurs();
+    }
+
     private short metadataVersion() {
         return image.features().level(FeaturesImage.METADATA_VERSION);
     }
@@ -177,6 +184,10 @@ public final class HandBack implements Closeable {
             return false;
         }
         if (record instanceof ConfigRecord config) {
+            if (config.resourceName().equals(SchemaTopic.NAME)
+                    && SchemaTopicRules.BACKUP_CONFIGS.containsKey(config.name())) {
+                return false;
+            }
             var table = config.resourceType() == ResourceType.TOPIC.id() ? ConfigTable.TOPIC : ConfigTable.BROKER;
             return table.find(config.name()).filter(key -> key.own()).isEmpty();
         }

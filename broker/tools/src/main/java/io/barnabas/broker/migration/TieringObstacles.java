@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.TiersImage;
 import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.segment.SegmentNames;
 
@@ -24,6 +25,8 @@ record TieringObstacles(MetadataImage image, StoppedNode node) {
         var whole = image.topics().all().stream()
                 .map(TopicImage::name)
                 .filter(name -> TiersImage.isTiered(image, name) && !partlyRemote.contains(name))
+                // Each backup would tier it again, so the hand-back itself ends that.
+                .filter(name -> !name.equals(SchemaTopic.NAME))
                 .sorted()
                 .toList();
         var found = new ArrayList<String>();

@@ -136,6 +136,10 @@ public final class MigrationTool {
             if (isObstructed(handBack.obstacles())) {
                 return 1;
             }
+            if (handBack.releasesSchemas()) {
+                out.println(
+                        "Apache Kafka has no schema registry. Run one beside it: it finds all schemas with their ids in _schemas.");
+            }
             if (!confirmed) {
                 out.println("Nothing was changed. `barnabas hand-back " + file + " --yes` gives the data in "
                         + config.metadataLogDir() + " to Apache Kafka " + handBack.oldestRelease()

@@ -6,12 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.TiersImage;
 import io.barnabas.protocol.ErrorCode;
 /** What holds for the topic of the schema registry while the built-in one writes it. */
 public final class SchemaTopicRules {
     /** With other values, the topic could lose a registration that was acknowledged. */
     public static final SortedMap<String, String> SAFE_CONFIGS = Collections.unmodifiableSortedMap(new TreeMap<>(
             Map.of("cleanup.policy", "compact", "durability", "fsync", "unclean.leader.election.enable", "false")));
+
+    /** These put the newest records of a compacted topic into each backup, whatever the brokers' defaults are. */
+    public static final Map<String, String> BACKUP_CONFIGS =
+            Map.of(TiersImage.ENABLE_KEY, "true", "remote.copy.lag.ms", "0");
 
     private SchemaTopicRules() {}
 

@@ -50,6 +50,7 @@ public final class ClusterAssessment {
         part("the records", Section.OBSTACLES, () -> volumes.use(RecordSamples.take(source, report, volumes.logs())));
         part("the settings of the brokers", Section.UNSEEN, brokers::readSettings);
         part("the groups", Section.UNSEEN, new GroupSurvey(source, report, brokers.answering())::run);
+        part("the schemas", Section.UNSEEN, () -> new SchemaSurvey(source, report).run(metadata, choice, topics));
         var access = new AccessSurvey(source, report);
         part("the ACLs", Section.UNSEEN, access::readAcls);
         part("the permissions", Section.UNSEEN, () -> access.ask(SourceQuestions.of(source, choice, stated)));

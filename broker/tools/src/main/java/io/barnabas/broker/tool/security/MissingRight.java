@@ -60,6 +60,8 @@ public final class MissingRight {
         define(onAll("ALTER"), "user add", "user password", "user remove", "acl allow", "acl deny", "acl remove");
         define(onAll("ALTER (for --list, DESCRIBE)"), "backup");
         define(onAll("ALTER"), "restore");
+        define(new Needs("READ", DESCRIBE, DESCRIBE), "schema status");
+        define(new Needs("READ", DESCRIBE, "DESCRIBE and ALTER_CONFIGS"), "schema take-over", "schema release");
         define(new Needs("READ", DESCRIBE, "ALTER"), "transaction abort");
         define(onAll("ALTER"), "kafka-acls --add", "kafka-acls --remove", "bootstrap-controller");
         define(

@@ -18,6 +18,7 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.groups.ForgottenConsumers;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
@@ -32,6 +33,7 @@ import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.mirror.WrittenBackBatches;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.schema.SchemaTopic;
 
 /** Finds what the source has or had, and this cluster will never get by itself. It only reads. */
 public final class MigrationAudit {
@@ -41,13 +43,19 @@ public final class MigrationAudit {
 
     /** The offsets of a partition that the source has gained since the move, and that are not here. */
     public record LateRange(TopicPartition place, long from, long to) {
+        public boolean isOfSchemas() {
+            return place.topic().equals(SchemaTopic.NAME);
+        }
+
         public MigrationFinding finding() {
+            var remedy = isOfSchemas()
+                    ? SchemaMigration.LATE_REMEDY
+                    : "They are not here. Stop the producer that still writes there, and run \"barnabas mirror fetch-late\".";
             return MigrationFinding.of(
                             MigrationRisk.LATE_RECORDS,
                             place + " " + to,
                             place + " has got " + SyncPhrases.count(to - from, "record")
-                                    + " at the source after it moved. They are not here. Stop the producer that still writes"
-                                    + " there, and run \"barnabas mirror fetch-late\".")
+                                    + " at the source after it moved. " + remedy)
                     .about(AffectedName.topic(place.topic()));
         }
     }

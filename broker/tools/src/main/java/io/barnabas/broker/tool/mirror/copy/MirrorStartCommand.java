@@ -19,6 +19,7 @@ import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.protocol.ApiException;
@@ -26,6 +27,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.SourceVersions;
+import io.barnabas.protocol.schema.SchemaTopic;
 
 /** {@code barnabas mirror start}: begins a mirror, continues a start that was cut short, or changes the settings. */
 public final class MirrorStartCommand {
@@ -136,6 +138,11 @@ public final class MirrorStartCommand {
             report.warnings().add("The source has no topics, or its user may describe none.");
         }
         options.topics().ifPresent(named -> findings.addAll(named.unmatched(originals.names())));
+        if (originals.names().contains(SchemaTopic.NAME)
+                && !choice.matches(SchemaTopic.NAME)
+                && before.topic(SchemaTopic.NAME) == null) {
+            report.warnings().add(SchemaMigration.LEFT_OUT);
+        }
         var wanted = chosen.stream().filter(MirrorSync.isNew(before)).toList();
         var deleted =
                 chosen.stream().filter(before.deletedTopics()::containsKey).toList();

@@ -15,6 +15,7 @@ import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.LastUserCopy;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
@@ -24,6 +25,7 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.schema.SchemaTopic;
 
 /** Copies all that brokers do not: new topics and partitions, configs, ACLs, quotas, users and group offsets. */
 public final class MirrorSync {
@@ -220,7 +222,8 @@ public final class MirrorSync {
 
     public static String clash(List<String> names) {
         return "These topics of the source exist here already: " + SyncPhrases.some(names)
-                + ". Delete them here, or leave them out with \"barnabas mirror start --topics\".";
+                + ". Delete them here, or leave them out with \"barnabas mirror start --topics\"."
+                + (names.contains(SchemaTopic.NAME) ? " " + SchemaMigration.CLASH : "");
     }
 
     private static List<MirrorTopic> intactCopies(

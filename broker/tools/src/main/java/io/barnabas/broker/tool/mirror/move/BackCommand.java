@@ -25,6 +25,7 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.schema.SchemaTopic;
 
 /** {@code mirror back}: returns moved topics to the source, if their offsets can stay the same. */
 public final class BackCommand {
@@ -127,7 +128,22 @@ public final class BackCommand {
         verdict.requireClear();
         verdict.accepted().forEach(this::warnOnce);
         returning.newTimestamps(topics).ifPresent(this::warnOnce);
+        warnOfSchemas(topics);
         return verdict;
+    }
+
+    private void warnOfSchemas(ChosenTopics returned) {
+        var schemas = new ChosenTopics(returned.state(), returned.state().topics())
+                .in(MirrorTopicState.MOVED)
+                .where(topic -> topic.name().equals(SchemaTopic.NAME));
+        if (returned.names().contains(SchemaTopic.NAME)) {
+            warnOnce(
+                    "Start the source's schema registry only after _schemas is back. The built-in one here becomes read-only;"
+                            + " if the way back fails, \"barnabas schema take-over\" lets it write again.");
+        } else if (!SourceWriteBack.withNewRecords(schemas).isEmpty()) {
+            warnOnce(
+                    "--topics leaves _schemas here, so the source's schema registry lacks what was registered since the cut-over.");
+        }
     }
 
     private void warnOnce(String sentence) {

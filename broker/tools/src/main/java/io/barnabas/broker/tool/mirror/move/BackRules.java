@@ -11,6 +11,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.check.RecordVerification;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
@@ -83,6 +84,7 @@ final class BackRules {
     private void checkTopics() {
         var source = migration.source();
         var metadata = new SourceTopicMetadata(source, topics);
+        SchemaMigration.writerAtSource(source, topics.names()).ifPresent(obstacles::add);
         var from = checkEnds(source);
         var configs = source.configs().ofTopics(topics.names());
         var reader = new StoredBatchReader(migration.target());

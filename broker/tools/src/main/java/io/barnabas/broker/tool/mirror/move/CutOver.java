@@ -13,6 +13,7 @@ import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.access.UnverifiedIdentities;
 import io.barnabas.broker.tool.mirror.copy.LastSync;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
@@ -21,6 +22,7 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.schema.SchemaTopic;
 
 /** {@code mirror cut-over}: ends the copy of topics, and lets producers write here. */
 public final class CutOver {
@@ -238,6 +240,9 @@ public final class CutOver {
         lines.add(hadMoved ? "Moved already: " + moved.words() + "." : "Moved " + moved.words() + " here" + when + ".");
         fencedMs.ifPresent(ms -> lines.add("The write block has refused writes for " + ms + " ms so far."));
         lines.addAll(late);
+        if (moved.names().contains(SchemaTopic.NAME)) {
+            lines.add(SchemaMigration.NEXT_STEP);
+        }
         lines.add((late.isEmpty() ? "Start" : "Then start") + " the applications with the address of this cluster.");
         output.result(json, lines);
     }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.SchemaMigration;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
@@ -117,6 +118,7 @@ final class CutOverPlan {
         check(() -> findings.addAll(new OldTransactions(source).find(names)));
         check(() -> findings.addAll(new MirrorSync(migration).conflicts(copying.names())));
         check(() -> checkGroups(names));
+        check(() -> SchemaMigration.writerAtSource(source, names).ifPresent(findings::add));
     }
 
     private void checkGroups(Set<String> names) {

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.LogBound;
@@ -16,6 +18,7 @@ import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
+import io.barnabas.broker.tool.mirror.check.SchemaTopicReader;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit.LateRange;
@@ -36,7 +39,8 @@ public final class FetchLateCommand {
     private final StepRepeater waiting;
 
     /** What the source had when the command looked. */
-    private record LatePlan(ChosenTopics topics, List<LateRange> ranges, Map<TopicPartition, Long> starts) {}
+    private record LatePlan(
+            ChosenTopics topics, List<LateRange> ranges, List<LateRange> ofSchemas, Map<TopicPartition, Long> starts) {}
 
     public FetchLateCommand(MirrorClusters migration, long timeoutMs) {
         this.migration = migration;
@@ -46,6 +50,7 @@ public final class FetchLateCommand {
     /** Returns false if the source still has late records or commits afterwards. */
     public boolean run(TopicChoice choice, boolean confirmed) {
         var plan = waiting.get(() -> plan(choice));
+        waiting.get(() -> lateSchemas(plan)).forEach(migration.output()::warn);
         var verdict = waiting.get(() -> new FindingsVerdict(migration, obstacles(plan)));
         verdict.requireClear();
         verdict.accepted().forEach(migration.output()::warn);
@@ -88,8 +93,29 @@ public final class FetchLateCommand {
         var ranges = late.stream()
                 .map(range -> new LateRange(range.place(), range.from(), stable.getOrDefault(range.place(), 0L)))
                 .filter(range -> range.to() > range.from())
-                .toList();
-        return new LatePlan(topics, ranges, source.bounds(topics.names(), LogBound.START));
+                .collect(Collectors.partitioningBy(LateRange::isOfSchemas));
+        return new LatePlan(topics, ranges.get(false), ranges.get(true), source.bounds(topics.names(), LogBound.START));
+    }
+
+    /** A registry here may have given the same ids and versions to other schemas, so these are only reported. */
+    private List<String> lateSchemas(LatePlan plan) {
+        var sentences = new ArrayList<String>();
+        for (var range : plan.ofSchemas()) {
+            sentences.add("Not fetched: " + CutOverPhrases.count(range.to() - range.from(), "late record") + " of "
+                    + range.place() + ". Import the schemas that you need, as docs/guides/schema-migration.md shows.");
+            if (range.place().equals(SchemaTopicReader.PARTITION)) {
+                long from = Math.max(range.from(), plan.starts().get(range.place()));
+                new SchemaTopicReader(migration.source()).read(from, range.to(), entry -> {
+                    if (entry.type().equals("SCHEMA") && !entry.value().isEmpty()) {
+                        sentences.add((Objects.equals(entry.value().get("deleted"), true) ? "Deleted" : "Registered")
+                                + " only at the source: version " + entry.key().get("version") + " of "
+                                + entry.key().get("subject") + ", with the id "
+                                + entry.value().get("id") + ".");
+                    }
+                });
+            }
+        }
+        return sentences;
     }
 
     private List<MigrationFinding> obstacles(LatePlan plan) {
@@ -180,7 +206,8 @@ public final class FetchLateCommand {
         var lines = new ArrayList<String>();
         lines.add(
                 offsets == 0
-                        ? "The source has no late records, except perhaps in open transactions."
+                        ? "The source has no " + (plan.ofSchemas().isEmpty() ? "" : "other ")
+                                + "late records, except perhaps in open transactions."
                         : "This would fetch " + CutOverPhrases.count(offsets, "late record") + " of "
                                 + SyncPhrases.some(plan.ranges().stream()
                                         .map(LateRange::place)
