@@ -127,10 +127,13 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
             }
         }
         var response = new ApiVersionsResponse();
-        // Clients of a broker see only Kafka's APIs.
+        boolean isOurs = request.clientSoftwareName().startsWith(Peers.SOFTWARE_NAME);
+        // Clients of a broker see only Kafka's APIs. Our commands also see whether it has a schema registry.
         boolean hidesOwn = checksClients && !request.clientSoftwareName().equals(Peers.SOFTWARE_NAME);
         for (Handler<?> handler : handlers.get()) {
-            if (hidesOwn && handler.api().id() >= FIRST_OWN_KEY) {
+            if (hidesOwn
+                    && handler.api().id() >= FIRST_OWN_KEY
+                    && !(isOurs && handler.api() == ApiKey.SCHEMA_REGISTRY_CALL)) {
                 continue;
             }
             response.apiKeys()
@@ -142,7 +145,6 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
         response.apiKeys().sort(Comparator.comparing(ApiVersion::apiKey));
         if (context.apiVersion() >= 3) {
             // Only our nodes and commands see our feature, so that Kafka's tools print what they print for Kafka.
-            boolean isOurs = request.clientSoftwareName().startsWith(Peers.SOFTWARE_NAME);
             features.describe(response, context.apiVersion() < 4, isOurs);
         }
         return response;

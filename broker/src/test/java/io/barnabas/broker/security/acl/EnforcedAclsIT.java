@@ -562,6 +562,7 @@ class EnforcedAclsIT {
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
                 ApiKey.LIST_BACKUPS,
+                ApiKey.SCHEMA_REGISTRY_CALL,
                 ApiKey.BACKUP_JOB,
                 ApiKey.RESTORE_TOPIC,
                 ApiKey.ALTER_MOVE_JOB,

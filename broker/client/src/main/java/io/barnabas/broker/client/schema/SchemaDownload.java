@@ -225,10 +225,7 @@ final class SchemaDownload {
     }
 
     private Map<?, ?> version(SubjectName subject, String version) throws IOException {
-        if (subject.name().matches("\\.{0,2}")) {
-            throw new SchemaException("\"" + subject + "\" is no name of a subject.");
-        }
-        var path = "/subjects/" + subject.inUrl() + "/versions/" + version;
+        var path = "/subjects/" + subject.inPath() + "/versions/" + version;
         // A schema can refer to a soft-deleted version.
         return get(path + (version.equals(LATEST) ? "" : "?deleted=true"), "the subject " + subject);
     }
@@ -239,7 +236,7 @@ final class SchemaDownload {
                 : asked;
     }
 
-    private static List<?> references(Map<?, ?> answer) {
+    static List<?> references(Map<?, ?> answer) {
         return answer.get("references") instanceof List<?> list ? list : List.of();
     }
 
@@ -263,20 +260,16 @@ final class SchemaDownload {
     private void addReferences(List<?> references, SubjectName parent, Set<String> seen, Map<String, String> texts)
             throws IOException {
         for (var each : references) {
-            if (!(each instanceof Map<?, ?> reference
-                    && reference.get("name") instanceof String name
-                    && reference.get("subject") instanceof String subject
-                    && reference.get("version") instanceof Integer version)) {
-                throw RegistryClient.malformed();
-            }
+            var reference = SubjectReference.of(each);
+            var name = reference.name();
             // Of two versions under one name, the first counts, as in Confluent's serializers.
             if (seen.add(name)) {
                 if (seen.size() > SchemaSource.MAX_REFERENCES
                         || texts.values().stream().mapToLong(String::length).sum() > SchemaSource.MAX_CHARS) {
                     throw new SchemaException("The schema has too many references, or too large ones.");
                 }
-                var qualified = SubjectName.parse(subject).beside(parent);
-                var referred = version(qualified, version.toString());
+                var qualified = SubjectName.parse(reference.subject()).beside(parent);
+                var referred = version(qualified, Integer.toString(reference.version()));
                 // Added now so that its size counts, and moved behind its own references below.
                 texts.put(name, text(referred));
                 addReferences(references(referred), owner(referred, qualified), seen, texts);
@@ -285,7 +278,7 @@ final class SchemaDownload {
         }
     }
 
-    private static String text(Map<?, ?> answer) {
+    static String text(Map<?, ?> answer) {
         if (answer.get("schema") instanceof String text) {
             return text;
         }

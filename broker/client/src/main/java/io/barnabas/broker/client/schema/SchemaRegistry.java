@@ -47,16 +47,17 @@ public final class SchemaRegistry {
     private final long maxParsedChars;
     private final LongSupplier nanoTime;
     private final AtomicInteger respondingServer = new AtomicInteger();
-    private final SchemaTextCache texts = new SchemaTextCache();
-    /** The least recently used comes first. */
-    private final Map<SchemaKey, Lookup> lookups = new LinkedHashMap<>(16, 0.75f, true);
+    private final SchemaTextCache texts;
+    private final String reader;
+    /** The least recently used comes first. It is its own lock, because all views share it. */
+    private final Map<SchemaKey, Lookup> lookups;
 
     /** The last time that the registry could not be used at all; null if never. */
     private volatile Outage outage;
 
     private record Outage(String reason, long sinceNanos) {}
 
-    /** Called for each lookup, so that new credentials need no restart. */
+    /** Called for each lookup, so that new credentials need no restart. The lookup closes the client. */
     public interface ClientSource {
         RegistryClient get() throws IOException;
     }
@@ -113,6 +114,9 @@ public final class SchemaRegistry {
         this.nanoTime = nanoTime;
         this.clients = clients;
         this.onOutage = onOutage;
+        reader = "";
+        texts = new SchemaTextCache();
+        lookups = new LinkedHashMap<>(16, 0.75f, true);
         threads = new ThreadPoolExecutor(
                 THREADS, THREADS, LOOKUP_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), task -> {
                     var thread = new Thread(task, "schema-lookup");
@@ -122,57 +126,82 @@ public final class SchemaRegistry {
         threads.allowCoreThreadTimeOut(true);
     }
 
+    private SchemaRegistry(SchemaRegistry shared, String reader, ClientSource clients) {
+        this.reader = reader;
+        this.clients = clients;
+        onOutage = shared.onOutage;
+        threads = shared.threads;
+        maxParsedChars = shared.maxParsedChars;
+        nanoTime = shared.nanoTime;
+        texts = shared.texts;
+        lookups = shared.lookups;
+    }
+
     /** A command has its heap to itself, and its user may see why the registry fails. */
-    public static SchemaRegistry ofCommand(RegistryClient client) {
-        return new SchemaRegistry(() -> client, reason -> reason, PARSED_CHARS_OF_COMMAND, System::nanoTime);
+    public static SchemaRegistry ofCommand(ClientSource clients) {
+        return new SchemaRegistry(clients, reason -> reason, PARSED_CHARS_OF_COMMAND, System::nanoTime);
+    }
+
+    /** A view that shares the threads and the room in the caches, but sees only what was fetched for the same reader. */
+    public SchemaRegistry viewOf(String readerKey, ClientSource readersClients) {
+        return new SchemaRegistry(this, readerKey, readersClients);
     }
 
     /** Whether {@link #byId} would begin a lookup. */
-    public synchronized boolean isNew(String id, String subject) {
-        var lookup = lookups.get(new SchemaKey(id, subject));
-        return lookup == null || lookup.isStale(nanoTime.getAsLong());
+    public boolean isNew(String id, String subject) {
+        synchronized (lookups) {
+            var lookup = lookups.get(new SchemaKey(id, subject, reader));
+            return lookup == null || lookup.isStale(nanoTime.getAsLong());
+        }
     }
 
     /** Whether a lookup by id has been under way for longer than this. */
-    public synchronized boolean isSlowerThan(long ms) {
-        long nowNanos = nanoTime.getAsLong();
-        return lookups.values().stream()
-                .anyMatch(lookup ->
-                        !lookup.result.isDone() && nowNanos - lookup.beganNanos > TimeUnit.MILLISECONDS.toNanos(ms));
+    public boolean isSlowerThan(long ms) {
+        synchronized (lookups) {
+            long nowNanos = nanoTime.getAsLong();
+            return lookups.values().stream()
+                    .anyMatch(lookup -> !lookup.result.isDone()
+                            && nowNanos - lookup.beganNanos > TimeUnit.MILLISECONDS.toNanos(ms));
+        }
     }
 
     /** The same id can stand for other schemas in other contexts, so it counts only together with a subject. */
     public Lookup byId(String id, String subject) {
-        return cached(new SchemaKey(id, subject));
+        return cached(new SchemaKey(id, subject, reader));
     }
 
     /** Always asks the registry. */
     public Lookup latest(String subject) {
-        return parse(download(new SchemaKey(null, subject)).thenApply(found -> new CachedSchema(found, 0)));
+        return parse(download(new SchemaKey(null, subject, reader)).thenApply(found -> new CachedSchema(found, 0)));
     }
 
     /** Like {@link #latest}, but cached: for readers that want to know whether the subject exists. */
     public Lookup recent(String subject) {
-        return cached(new SchemaKey(null, subject));
+        return cached(new SchemaKey(null, subject, reader));
     }
 
-    private synchronized Lookup cached(SchemaKey key) {
-        if (isNew(key.id(), key.subject())) {
-            lookups.put(key, parse(text(key)));
-            evict();
-        }
-        return lookups.get(key);
-    }
-
-    private synchronized void evict() {
-        long chars = lookups.values().stream().mapToLong(lookup -> lookup.chars).sum();
-        for (var oldest = lookups.values().iterator();
-                lookups.size() > MAX_KEPT || chars > maxParsedChars;
-                oldest.remove()) {
-            if (lookups.size() == 1) {
-                return;
+    private Lookup cached(SchemaKey key) {
+        synchronized (lookups) {
+            if (isNew(key.id(), key.subject())) {
+                lookups.put(key, parse(text(key)));
+                evict();
             }
-            chars -= oldest.next().chars;
+            return lookups.get(key);
+        }
+    }
+
+    private void evict() {
+        synchronized (lookups) {
+            long chars =
+                    lookups.values().stream().mapToLong(lookup -> lookup.chars).sum();
+            for (var oldest = lookups.values().iterator();
+                    lookups.size() > MAX_KEPT || chars > maxParsedChars;
+                    oldest.remove()) {
+                if (lookups.size() == 1) {
+                    return;
+                }
+                chars -= oldest.next().chars;
+            }
         }
     }
 
@@ -222,8 +251,8 @@ public final class SchemaRegistry {
             if (known != null && nanoTime.getAsLong() - known.sinceNanos < FAILURE_KEPT_NANOS) {
                 throw new SchemaException(known.reason);
             }
-            try {
-                var download = new SchemaDownload(clients.get(), respondingServer, result::isDone);
+            try (var client = clients.get()) {
+                var download = new SchemaDownload(client, respondingServer, result::isDone);
                 var subject = SubjectName.parse(key.subject());
                 return key.id() == null ? download.latest(subject) : download.byId(key.id(), subject);
             } catch (IOException e) {

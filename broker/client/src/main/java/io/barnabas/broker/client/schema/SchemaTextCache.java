@@ -16,8 +16,11 @@ final class SchemaTextCache {
     private final Map<String, SharedText> texts = new HashMap<>();
     private long chars;
 
-    /** @param id null for the latest version of the subject */
-    record SchemaKey(String id, String subject) {}
+    /**
+     * @param id null for the latest version of the subject
+     * @param reader empty unless readers have different permissions
+     */
+    record SchemaKey(String id, String subject, String reader) {}
 
     record CachedSchema(SchemaDownload.Found found, long renewalNanos) {}
 
@@ -35,7 +38,7 @@ final class SchemaTextCache {
         var source =
                 new SchemaSource(found.source().type(), share(found.source().text()), references);
         var cached = new CachedSchema(new SchemaDownload.Found(found.id(), source, found.origin()), renewalNanos);
-        schemas.put(new SchemaKey(key.id(), share(key.subject())), cached);
+        schemas.put(new SchemaKey(key.id(), share(key.subject()), key.reader()), cached);
         while (chars > MAX_CHARS) {
             remove(schemas.keySet().iterator().next());
         }

@@ -22,6 +22,14 @@ public record SubjectName(String context, String name) {
         return context == null ? new SubjectName(other.context, name) : this;
     }
 
+    /** A server would resolve dots as it does in any path. */
+    String inPath() {
+        if (name.matches("\\.{0,2}")) {
+            throw new SchemaException("\"" + this + "\" is no name of a subject.");
+        }
+        return inUrl();
+    }
+
     String inUrl() {
         return OutgoingRequest.escaped(toString());
     }

@@ -272,7 +272,7 @@ class SchemaRegistryTest {
     void theTextsInTheCacheAreLimited() {
         var cache = new SchemaTextCache();
         var keys = Stream.of("1", "2", "3", "4", "5")
-                .map(id -> new SchemaTextCache.SchemaKey(id, "t"))
+                .map(id -> new SchemaTextCache.SchemaKey(id, "t", ""))
                 .toList();
         for (var key : keys) {
             cache.put(

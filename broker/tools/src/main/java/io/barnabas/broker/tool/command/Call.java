@@ -199,15 +199,19 @@ final class Call implements AutoCloseable {
     Client client() {
         if (client == null) {
             target().notice(changesCluster, streams.progress()).ifPresent(streams.err()::println);
-            // bin/barnabas sets this after it has waited for the build of a broker that starts next.
-            int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
-            var clientId = clientFile().get("client.id").orElse("barnabas");
-            client = platform.connect(
-                    target().bootstrap(), clientId, Client.Limits.patient(connectMs, RETRY_MS), security());
+            client = connect();
             client.onLongWait(streams.err()::println);
             target().checkIdentity(client);
         }
         return client;
+    }
+
+    /** A further client, for another thread. Call {@link #client} first, and close this one. */
+    Client connect() {
+        // bin/barnabas sets this after it has waited for the build of a broker that starts next.
+        int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
+        var clientId = clientFile().get("client.id").orElse("barnabas");
+        return platform.connect(target().bootstrap(), clientId, Client.Limits.patient(connectMs, RETRY_MS), security());
     }
 
     /** If the error is a refusal, says on the standard error which right is missing, but only once. */

@@ -25,6 +25,7 @@ public final class Commands {
             "group",
             "groups",
             "transaction",
+            "schema",
             "config",
             "user",
             "acl",
@@ -40,7 +41,7 @@ public final class Commands {
     private static final List<List<String>> SYNONYMS = List.of(
             List.of("list", "ls"),
             List.of("show", "describe", "status", "list", "get", "info"),
-            List.of("create", "add", "allow", "new"),
+            List.of("create", "add", "allow", "new", "register"),
             List.of("delete", "remove", "unset", "rm"),
             List.of("set", "alter", "update"));
 
@@ -55,6 +56,7 @@ public final class Commands {
             case "group" -> GroupCommands.ALL;
             case "groups" -> List.of(RebalancesCommand.GROUPS);
             case "transaction" -> TransactionCommands.ALL;
+            case "schema" -> SchemaCommands.ALL;
             case "config" -> ConfigCommands.ALL;
             case "user" -> UserCommands.ALL;
             case "acl" -> AclCommands.ALL;

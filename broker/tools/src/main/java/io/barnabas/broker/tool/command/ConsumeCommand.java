@@ -108,7 +108,7 @@ final class ConsumeCommand {
     }
 
     private static void run(Call call) throws IOException {
-        var schemas = new SchemaOptions(call);
+        var schemas = new SchemaOptions(call, call.has(EXPORT));
         if (call.has(EXPORT) && schemas.isUsed()) {
             throw new IllegalArgumentException(
                     "--export keeps the bytes of each record, so it takes no schema. --json decodes.");

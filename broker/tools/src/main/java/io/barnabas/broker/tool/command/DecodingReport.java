@@ -66,7 +66,7 @@ final class DecodingReport {
         } else if (decoded.get().json() == null && !hasNamedId) {
             hasNamedId = true;
             err.println(place(partition, record, part) + " seems to have the schema id "
-                    + decoded.get().schemaId() + ". --schema-registry URL decodes it.");
+                    + decoded.get().schemaId() + ". " + schemas.decodingOption() + " decodes it.");
         }
         return decoded;
     }
@@ -86,7 +86,7 @@ final class DecodingReport {
         boolean isBinaryKey = part == RecordPart.KEY && failed.isMissing();
         if (commits && !hasStopped && failed.type() == null && !isBinaryKey) {
             hasStopped = true;
-            err.println("The group stops before this record. Without --schema-registry, it goes past it.");
+            err.println("The group stops before this record. " + schemas.withoutRegistry() + ", it goes past it.");
         }
     }
 

@@ -120,8 +120,8 @@ final class ProduceCommand {
 
     /** Empty if the lines are not JSON, and are written as they are. */
     private static Optional<LineFeed.LineFilter> encoder(Call call) throws IOException {
-        var schemas = new SchemaOptions(call);
         boolean imports = call.has(RecordImport.IMPORT);
+        var schemas = new SchemaOptions(call, imports);
         if (imports && (schemas.isUsed() || call.has(KEY_SEPARATOR))) {
             throw new IllegalArgumentException(
                     "--import takes the bytes of key and value from each line, so it takes no schema and no --key-separator.");

@@ -2,17 +2,19 @@ package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.schema.JsonForm;
 import io.barnabas.broker.client.schema.RecordDecoder;
 import io.barnabas.broker.client.schema.RecordPart;
 import io.barnabas.broker.client.schema.RegisteredSchema;
-import io.barnabas.broker.client.schema.RegistryClient;
 import io.barnabas.broker.client.schema.SchemaCodec;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaFinder;
+import io.barnabas.broker.client.schema.SchemaFrame;
 import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.client.schema.SubjectName;
 import io.barnabas.broker.text.ShellWords;
@@ -21,7 +23,7 @@ import joptsimple.OptionParser;
 
 /** The options with which {@code produce} and {@code consume} use schemas. */
 final class SchemaOptions {
-    private static final String REGISTRY = "schema-registry";
+    private static final String REGISTRY = RegistryChoice.OPTION;
     private static final String AVRO = "avro-schema";
     private static final String PROTO = "proto";
     private static final String MESSAGE = "message";
@@ -30,33 +32,52 @@ final class SchemaOptions {
     private static final String NO_PATH = "no-message-path";
     private static final String NO_ID = "no-schema-id";
     private static final String FORM = "json-form";
-    private static final String URL_KEY = "schema.registry.url";
+    private static final String BY_DEFAULT =
+            ". \"cluster\" is the built-in registry, and the default for a topic that has a subject there; \"none\" turns that off";
 
     private final Call call;
     private final Optional<SchemaRegistry> registry;
     private final JsonForm form;
+    private final RegistryChoice choice;
+    /** Whether no option asks for a schema, so that the registry counts only where it has the topic's subject. */
+    private final boolean isImplied;
 
     /** Turns JSON into the bytes of a key or value. */
     interface PartEncoder {
         byte[] encode(String json);
     }
 
-    SchemaOptions(Call call) {
+    /** Takes whether the command copies whole records, for which no registry is implied. */
+    SchemaOptions(Call call, boolean keepsBytes) {
         this.call = call;
         if (call.has(AVRO) && call.has(PROTO)) {
             throw new IllegalArgumentException("Give either --" + AVRO + " or --" + PROTO + ".");
         }
-        registry = call.value(REGISTRY).map(this::open);
+        choice = new RegistryChoice(call);
+        boolean usesDefault = !keepsBytes && !call.has(AVRO) && !call.has(PROTO) && choice.impliesBuiltIn();
+        isImplied = usesDefault
+                && Stream.of(SUBJECT, KEY_SUBJECT, MESSAGE, NO_PATH, FORM).noneMatch(call::has);
+        var place = usesDefault ? Optional.of(RegistryChoice.BUILT_IN) : call.value(REGISTRY);
+        registry = place.filter(text -> !text.equals(RegistryChoice.NONE)).map(choice::lookups);
         require(FORM, isUsed(), REGISTRY + ", --" + AVRO + " or --" + PROTO);
         form = call.value(FORM).map(SchemaOptions::formNamed).orElse(JsonForm.AUTO);
     }
 
-    private SchemaRegistry open(String urls) {
-        return SchemaRegistry.ofCommand(
-                new RegistryClient(urls, call.clientFile().values()));
+    /** The option that decodes a record with a schema id. */
+    String decodingOption() {
+        return "--" + REGISTRY + " " + (isImplied ? RegistryChoice.BUILT_IN : "URL");
     }
 
-    /** Whether the user has named a registry or a schema file. */
+    /** Begins a sentence about what happens if nothing is decoded. */
+    String withoutRegistry() {
+        return call.value(REGISTRY)
+                        .filter(place -> !place.equals(RegistryChoice.BUILT_IN))
+                        .isPresent()
+                ? "Without --" + REGISTRY
+                : "With --" + REGISTRY + " " + RegistryChoice.NONE;
+    }
+
+    /** Whether there is a registry or a schema file. */
     boolean isUsed() {
         return registry.isPresent() || call.has(AVRO) || call.has(PROTO);
     }
@@ -77,7 +98,7 @@ final class SchemaOptions {
     }
 
     static void ofConsume(OptionParser parser) {
-        parser.accepts(REGISTRY, "decodes keys and values to JSON; the client file has its credentials")
+        parser.accepts(REGISTRY, "decodes keys and values to JSON; the client file has its credentials" + BY_DEFAULT)
                 .withRequiredArg()
                 .describedAs("URL");
         parser.accepts(SUBJECT, "the subject whose context has the values' schemas; TOPIC-value if not given")
@@ -94,7 +115,7 @@ final class SchemaOptions {
     }
 
     static void ofProduce(OptionParser parser) {
-        parser.accepts(REGISTRY, "encodes each line, which is JSON, with the latest schema of a subject")
+        parser.accepts(REGISTRY, "encodes each line, which is JSON, with the latest schema of a subject" + BY_DEFAULT)
                 .withRequiredArg()
                 .describedAs("URL");
         parser.accepts(SUBJECT, "the subject of the values; TOPIC-value if not given")
@@ -133,8 +154,21 @@ final class SchemaOptions {
             var byId = registry.isPresent()
                     ? RecordDecoder.through(new TopicSchemaFinder(topic))
                     : RecordDecoder.WITHOUT_REGISTRY;
-            return ofFile.map(byId::withValuesOf).orElse(byId);
+            return isImplied
+                    ? whereSubjectExists(topic, byId)
+                    : ofFile.map(byId::withValuesOf).orElse(byId);
         };
+    }
+
+    /** Binary data can begin like a schema id, and a topic of it must stay readable when the cluster gets a registry. */
+    private RecordDecoder whereSubjectExists(String topic, RecordDecoder byId) {
+        var subjects = Map.of(
+                RecordPart.KEY, subject(topic, RecordPart.KEY), RecordPart.VALUE, subject(topic, RecordPart.VALUE));
+        return (record, part) -> SchemaFrame.of(record, part).flatMap(frame -> {
+            boolean isMissing =
+                    SubjectPresence.of(registry.orElseThrow(), subjects.get(part)) == SubjectPresence.MISSING;
+            return (isMissing ? RecordDecoder.WITHOUT_REGISTRY : byId).decode(record, part);
+        });
     }
 
     private final class TopicSchemaFinder implements SchemaFinder {
@@ -196,8 +230,25 @@ final class SchemaOptions {
         if (call.has(AVRO) || call.has(PROTO)) {
             throw new IllegalArgumentException("Take the schema either from --" + REGISTRY + " or from a file.");
         }
-        return Optional.of(
-                ofSubject(subject(topic, RecordPart.VALUE), call.value(MESSAGE).orElse(null)));
+        var subject = subject(topic, RecordPart.VALUE);
+        return isImplied
+                ? ifSubjectExists(subject)
+                : Optional.of(ofSubject(subject, call.value(MESSAGE).orElse(null)));
+    }
+
+    /** Plain text would break the topic's consumers, so a registry that does not answer is an obstacle. */
+    private Optional<PartEncoder> ifSubjectExists(String subject) throws IOException {
+        var otherwise = " --" + REGISTRY + " " + RegistryChoice.NONE + " writes the lines as they are.";
+        try {
+            var encoder = ofSubject(subject, null);
+            say("The values are encoded with the subject " + subject + "." + otherwise);
+            return Optional.of(encoder);
+        } catch (SchemaException e) {
+            if (e.isMissing()) {
+                return Optional.empty();
+            }
+            throw new IOException(Table.visible(e.getMessage()) + otherwise, e);
+        }
     }
 
     Optional<PartEncoder> keyEncoder(boolean hasKeys) {
@@ -214,15 +265,15 @@ final class SchemaOptions {
                             + " a schema for them. --" + KEY_SUBJECT + " " + ShellWords.quote(subject)
                             + " encodes them."));
         }
-        var urls = call.clientFile().get(URL_KEY).filter(text -> !text.isBlank());
-        if (registry.isPresent() || urls.isEmpty()) {
+        var urls = choice.ofClientFile();
+        if (call.has(REGISTRY) || urls.isEmpty()) {
             return;
         }
         var subject = subject(topic, RecordPart.VALUE);
         var presence = presenceAt(urls.get(), subject);
         if (presence != SubjectPresence.MISSING) {
             say("Warning: The values are written " + (isUsed() ? "without a schema id" : "as plain text")
-                    + ", although the registry at the client file's " + URL_KEY
+                    + ", although the registry at the client file's " + RegistryChoice.URL_KEY
                     + (presence == SubjectPresence.PRESENT ? " has" : " may have") + " the subject " + subject + ". --"
                     + REGISTRY + " URL encodes them with it.");
         }
@@ -230,7 +281,7 @@ final class SchemaOptions {
 
     private SubjectPresence presenceAt(String urls, String subject) {
         try {
-            return SubjectPresence.of(open(urls), subject);
+            return SubjectPresence.of(choice.lookups(urls), subject);
         } catch (SchemaException invalidUrl) {
             return SubjectPresence.UNKNOWN;
         }

@@ -41,7 +41,9 @@ final class KafkaBrokerApiVersions implements Script {
             out.print(node.host() + ":" + node.port() + " (id: " + node.brokerId() + " rack: " + node.rack()
                     + " isFenced: false) -> ");
             try {
-                out.println(describe(client.versions(node.brokerId()).apiKeys()));
+                out.println(describe(client.versions(node.brokerId()).apiKeys().stream()
+                        .filter(api -> api.apiKey() != ApiKey.SCHEMA_REGISTRY_CALL.id())
+                        .toList()));
             } catch (ApiException e) {
                 out.println("ERROR: " + e.getMessage());
             }
