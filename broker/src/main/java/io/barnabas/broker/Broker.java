@@ -35,6 +35,7 @@ import io.barnabas.broker.objectstore.ObjectStores;
 import io.barnabas.broker.telemetry.JmxThread;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.controller.limits.PartitionHeap;
+import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.RealDisk;
@@ -245,9 +246,8 @@ public final class Broker implements AutoCloseable {
                     config.adminEndpoints(),
                     security.ofAdminEndpoints(),
                     telemetry,
-                    status::healthz,
-                    status::readyz,
-                    status));
+                    status,
+                    HeapShare.ADMIN_HTTP.bytes()));
         }
     }
 

@@ -326,14 +326,18 @@ public final class BrokerServer implements AutoCloseable {
                 parts.tier()::trouble,
                 !config.isSecured());
         var pages = new WebPageEntrance(
-                new GroupPages(parts.groups().coordinator()),
-                () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));
+                config.isSecured(), () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));
         var catchUp = new CatchUp(config.nodeId(), !config.isSecured());
         status.started(
                 health::healthz,
                 health::readyz,
                 () -> catchUp.insyncz(health.readyz(), cluster().image(), lifecycle.epoch()),
-                pages);
+                endpoint -> {
+                    pages.addTo(endpoint);
+                    if (!config.isSecured()) {
+                        new GroupPages(parts.groups().coordinator()).addTo(endpoint);
+                    }
+                });
     }
 
     private static List<Uuid> ids(List<LogDirectory> directories) {

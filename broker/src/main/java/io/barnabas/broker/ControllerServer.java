@@ -331,13 +331,13 @@ final class ControllerServer implements ControlPlane {
 
     /** Answers the admin endpoints of a node without a broker. Precondition: {@link #start} has returned. */
     void reportTo(NodeStatus status) {
-        var pages = new WebPageEntrance((path, query) -> null, () -> Site.ofController(config, node.metadata()::image));
+        var pages = new WebPageEntrance(config.isSecured(), () -> Site.ofController(config, node.metadata()::image));
         status.started(
                 () -> silentThreads(Health.PROBE_MS).map(CheckResult::fail).orElseGet(() -> CheckResult.pass("ok")),
                 () -> isWithoutLeader() && follower.leaderId() == MetadataNode.Lead.NOBODY
                         ? CheckResult.fail("No controller is active.")
                         : CheckResult.pass("ready"),
-                pages);
+                pages::addTo);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.barnabas.broker;
 
 import java.util.Optional;
 
+import io.barnabas.broker.admin.EndpointProtection;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
@@ -20,7 +21,6 @@ import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.security.acl.EnforcedAcls;
 import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.security.token.SecretCheck;
-import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataChange;

@@ -201,7 +201,7 @@ class BrokerArchitectureTest {
      * <li>{@code Main}, {@code Preload}, {@code RealEnvironment}: they provide the real ones
      * <li>{@code logging}, {@code client}: they do not take part in the work of a running broker
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
-     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code AdminEndpoint}, {@code LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
+     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code network.http}, {@code LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code PeerAddressLookup}: a
      *       simulation replaces them
      *   <li>{@code TlsThreads}, {@code PluginThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, no plugins, and no limits for
@@ -220,10 +220,11 @@ class BrokerArchitectureTest {
                         "..broker.admin..",
                         "..broker.groupview..",
                         "..broker.http..",
+                        "..broker.network.http..",
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|PluginThreads|HostLookups|SystemNames|CallThreads)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|PluginThreads|HostLookups|SystemNames|CallThreads)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -9,15 +9,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.BeanType;
-import io.barnabas.broker.telemetry.CheckResult;
-import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.telemetry.TrafficHistory;
 import org.slf4j.Logger;
@@ -31,26 +27,19 @@ public final class AdminEndpoints implements AutoCloseable {
 
     private final EndpointProtection protection;
     private final Telemetry telemetry;
-    private final Supplier<CheckResult> healthz;
-    private final Supplier<CheckResult> readyz;
-    private final AdminEndpoint.Pages pages;
+    private final NodeStatus status;
+    private final long heapBytes;
     /** Used by the thread that opens them, and after its end by {@link #close}. */
     private final List<AdminEndpoint> opened = new ArrayList<>();
 
     private final CompletableFuture<Void> opening = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private AdminEndpoints(
-            EndpointProtection protection,
-            Telemetry telemetry,
-            Supplier<CheckResult> healthz,
-            Supplier<CheckResult> readyz,
-            AdminEndpoint.Pages pages) {
+    private AdminEndpoints(EndpointProtection protection, Telemetry telemetry, NodeStatus status, long heapBytes) {
         this.protection = protection;
         this.telemetry = telemetry;
-        this.healthz = healthz;
-        this.readyz = readyz;
-        this.pages = pages;
+        this.status = status;
+        this.heapBytes = heapBytes;
     }
 
     /**
@@ -58,17 +47,15 @@ public final class AdminEndpoints implements AutoCloseable {
      * thread then keeps the history for the charts.
      *
      * @param protection its TLS counts for the listeners that ask for it
-     * @param healthz see {@link Health#healthz}
-     * @param readyz see {@link Health#readyz}
+     * @param heapBytes for the requests and responses of an endpoint
      */
     public static AdminEndpoints open(
             List<AdminListener> listeners,
             EndpointProtection protection,
             Telemetry telemetry,
-            Supplier<CheckResult> healthz,
-            Supplier<CheckResult> readyz,
-            AdminEndpoint.Pages pages) {
-        var endpoints = new AdminEndpoints(protection, telemetry, healthz, readyz, pages);
+            NodeStatus status,
+            long heapBytes) {
+        var endpoints = new AdminEndpoints(protection, telemetry, status, heapBytes);
         var opener = new Thread(() -> endpoints.openAll(listeners), "admin-start");
         opener.setDaemon(true);
         opener.start();
@@ -128,7 +115,7 @@ public final class AdminEndpoints implements AutoCloseable {
             var own = listener.usesTls()
                     ? protection
                     : new EndpointProtection(Optional.empty(), protection.metricsToken());
-            var endpoint = AdminEndpoint.open(address.host(), address.port(), own, telemetry, healthz, readyz, pages);
+            var endpoint = AdminEndpoint.open(address.host(), address.port(), own, telemetry, status, heapBytes);
             LOG.info("The web UI, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
             opened.add(endpoint);
         } catch (IOException e) {

@@ -1,11 +1,10 @@
 package io.barnabas.broker.admin;
 
-import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.http.HttpCall;
-import io.barnabas.broker.http.HttpReply;
-import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 
 /**
@@ -13,7 +12,8 @@ import io.barnabas.broker.telemetry.CheckResult;
  * node that recovers its logs or waits for the others. Until the node has started, it is healthy but not ready. Any
  * thread.
  */
-public final class NodeStatus implements AdminEndpoint.Pages {
+public final class NodeStatus {
+    private final List<AdminEndpoint> withoutPages = new ArrayList<>();
     private volatile String startStep = "opens its directories";
     /** Null until the node has started. */
     private volatile Started started;
@@ -22,7 +22,7 @@ public final class NodeStatus implements AdminEndpoint.Pages {
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             Supplier<CheckResult> insyncz,
-            AdminEndpoint.Pages pages) {}
+            Consumer<AdminEndpoint> pages) {}
 
     /** Says what the node does now. {@code step} continues the sentence "It ...". */
     public void starting(String step) {
@@ -30,15 +30,17 @@ public final class NodeStatus implements AdminEndpoint.Pages {
     }
 
     /** For a node without replicas, which is in sync when it is ready. */
-    public void started(Supplier<CheckResult> healthz, Supplier<CheckResult> readyz, AdminEndpoint.Pages pages) {
+    public void started(Supplier<CheckResult> healthz, Supplier<CheckResult> readyz, Consumer<AdminEndpoint> pages) {
         started(healthz, readyz, readyz, pages);
     }
 
-    public void started(
+    /** Says that the node has started. {@code pages} adds its further routes to an endpoint. */
+    public synchronized void started(
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             Supplier<CheckResult> insyncz,
-            AdminEndpoint.Pages pages) {
+            Consumer<AdminEndpoint> pages) {
+        withoutPages.forEach(pages);
         started = new Started(healthz, readyz, insyncz, pages);
     }
 
@@ -52,32 +54,25 @@ public final class NodeStatus implements AdminEndpoint.Pages {
         return node == null ? CheckResult.fail(starting()) : node.readyz.get();
     }
 
-    @Override
     public CheckResult insyncz() {
         var node = started;
         return node == null ? CheckResult.fail(starting()) : node.insyncz.get();
     }
 
-    private String starting() {
+    String starting() {
         return "The node is starting. It " + startStep + ".";
     }
 
-    @Override
-    public Answer page(String path, String query) {
-        var node = started;
-        return node == null ? new Answer(503, starting()) : node.pages.page(path, query);
+    boolean hasStarted() {
+        return started != null;
     }
 
-    @Override
-    public Function<HttpCall, HttpReply> web(String path) {
-        var node = started;
-        return node == null ? null : node.pages.web(path);
-    }
-
-    /** The names of the node are not known during the start. Its pages then show nothing about topics or clients. */
-    @Override
-    public boolean isForeign(HttpCall call) {
-        var node = started;
-        return node != null && node.pages.isForeign(call);
+    /** Gives an endpoint the node's further pages, now or when the node has started. */
+    synchronized void addPagesTo(AdminEndpoint endpoint) {
+        if (started == null) {
+            withoutPages.add(endpoint);
+        } else {
+            started.pages.accept(endpoint);
+        }
     }
 }

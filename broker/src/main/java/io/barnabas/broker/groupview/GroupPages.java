@@ -10,10 +10,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.groups.RebalanceEntry;
-import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.groupview.GroupRoutes.Answer;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 
@@ -23,7 +24,7 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
  * rebalances of one group. The pages are tables for people. Any thread; a call
  * waits for the workers.
  */
-public final class GroupPages implements AdminEndpoint.Pages, GroupRoutes.Source {
+public final class GroupPages implements GroupRoutes.Source {
     private static final long WAIT_MS = 5_000;
 
     private final GroupCoordinator groups;
@@ -32,8 +33,15 @@ public final class GroupPages implements AdminEndpoint.Pages, GroupRoutes.Source
         this.groups = groups;
     }
 
-    @Override
-    public Answer page(String path, String query) {
+    public void addTo(AdminEndpoint endpoint) {
+        for (var path : GroupRoutes.PATHS) {
+            endpoint.addTextPage(path, call -> Optional.ofNullable(
+                            page(call.uri().getRawPath(), call.uri().getRawQuery()))
+                    .map(Answer::reply));
+        }
+    }
+
+    Answer page(String path, String query) {
         return GroupRoutes.page(path, query, this);
     }
 

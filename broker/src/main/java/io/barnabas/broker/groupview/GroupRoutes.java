@@ -2,16 +2,27 @@ package io.barnabas.broker.groupview;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.client.admin.RebalanceTables;
-import io.barnabas.broker.telemetry.AdminEndpoint.Pages.Answer;
+import io.barnabas.broker.http.HttpReply;
 
 /** Reads the URLs of the text pages about groups. */
 public final class GroupRoutes {
+    /** The routes that {@link #page} serves. The id of a group may contain slashes. */
+    public static final List<String> PATHS = List.of("/groups", "/groups/{rest...}");
+
     private static final String GROUPS = "/groups";
     private static final String REBALANCES = "/rebalances";
     private static final Pattern LIMIT = Pattern.compile("limit=(\\d{1,6})");
+
+    /** A page of lines, of which the last one has no line break. */
+    public record Answer(int status, String text) {
+        public HttpReply reply() {
+            return HttpReply.text(status, text);
+        }
+    }
 
     /** Creates the pages. */
     public interface Source {

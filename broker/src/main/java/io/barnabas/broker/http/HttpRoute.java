@@ -44,6 +44,13 @@ public record HttpRoute<U>(
         return blocking("GET", path, authentication, NO_BODY, handler);
     }
 
+    CompletionStage<AdmittedCall> admit(HttpCall call) {
+        return authentication
+                .authenticate(call)
+                .thenApply(user -> new AdmittedCall(
+                        call, authentication.principalOf(user), maxBodyBytes, whole -> handler.answer(whole, user)));
+    }
+
     boolean serves(HttpCall call) {
         return method.equals(call.method()) || method.equals(ANY_METHOD) || (call.isHead() && method.equals("GET"));
     }

@@ -1,25 +1,34 @@
 package io.barnabas.broker.http;
 
 import java.net.URLDecoder;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+
+import io.barnabas.broker.job.CompletableFutures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The routes of a port. The first one that matches serves a request. Filled by one thread, then read by any. */
+/** The routes of a port. The first one that matches serves a request. Routes may be added while it is in use. */
 public final class HttpRoutes {
+    /** Operators may have configured the logger by this name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.broker.http.HttpDialog");
+
     private static final String REST = "...}";
     /** No route has as many. A URL of slashes would otherwise take far more heap than it has bytes. */
     private static final int MAX_SEGMENTS = 32;
 
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Row> rows = new CopyOnWriteArrayList<>();
     private final ErrorFormat errors;
     private boolean ignoresExtraSlashes;
+    private Optional<HttpRoute<?>> fallback = Optional.empty();
 
     /** How a service words the errors that the server finds, such as an unknown path or a body that is too large. */
     @FunctionalInterface
@@ -47,6 +56,32 @@ public final class HttpRoutes {
         return this;
     }
 
+    /** Sets the route that answers in place of 404 and 405. */
+    public HttpRoutes otherwise(HttpRoute<?> route) {
+        fallback = Optional.of(route);
+        return this;
+    }
+
+    /** Finds the route of a request, and authenticates it. Throws or fails with {@link HttpRefusal}. */
+    public CompletionStage<AdmittedCall> admit(HttpCall call) {
+        var match = match(call);
+        return match.route.admit(match.call);
+    }
+
+    /** The reply to a request whose authentication or handler has failed. */
+    public HttpReply failure(HttpCall call, Throwable failure) {
+        var cause = CompletableFutures.unwrap(failure);
+        if (cause instanceof HttpRefusal refusal) {
+            return refusal.reply();
+        }
+        LOG.error("The request {} failed unexpectedly", call, cause);
+        return error(500, "The request failed unexpectedly. The log of the node has the details.");
+    }
+
+    public HttpReply tooLarge(int maxBodyBytes) {
+        return error(413, "The body of this request may have at most " + maxBodyBytes + " bytes.");
+    }
+
     public HttpReply error(int status, String sentence) {
         return errors.reply(status, sentence);
     }
@@ -64,6 +99,9 @@ public final class HttpRoutes {
                 }
                 allowed.add(row.route.method().equals("GET") ? "GET, HEAD" : row.route.method());
             }
+        }
+        if (fallback.isPresent()) {
+            return new Match(fallback.get(), call);
         }
         var methods = String.join(", ", allowed);
         throw new HttpRefusal(

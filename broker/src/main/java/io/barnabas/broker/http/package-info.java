@@ -1,5 +1,2 @@
-/**
- * The HTTP server of the admin port. It serves requests without a body, on a bounded number of connections, among which
- * slow and idle clients make room. See decisions/0035.
- */
+/** What HTTP services are written against: requests, replies and the table of routes. See decisions/0070. */
 package io.barnabas.broker.http;

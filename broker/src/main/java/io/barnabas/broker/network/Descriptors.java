@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.barnabas.broker.http.AdminHttpServer;
+import io.barnabas.broker.network.http.HttpLimits;
 
 /**
  * Divides the file descriptors of this process. Log files get at most a third. Connections get the rest, except those
@@ -54,7 +54,8 @@ public final class Descriptors {
 
     /** Under a very low limit, clients need all that is left, and a full admin port takes from {@link #SPARE}. */
     private static long forAdminPort() {
-        return Math.min(AdminHttpServer.MAX_DESCRIPTORS, Math.max(0, limit() - VERY_LOW_LIMIT) / 4);
+        return Math.min(
+                HttpLimits.ADMIN_CONNECTIONS + HttpLimits.OTHER_DESCRIPTORS, Math.max(0, limit() - VERY_LOW_LIMIT) / 4);
     }
 
     /** The size of each reserve for connections between nodes. Two nodes have up to four connections of each kind. */

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Shares the memory of an authorizer plugin among principals. Each gets three quarters of what the others leave. While
+ * Shares the memory of an authorizer plugin or an HTTP server among principals. Each gets three quarters of what the others leave. While
  * one waits, those that hold more than it would get nothing further, and their fetches stop waiting for records. The
  * requests of a principal wait in their order. A request that waits must hold no permits, or two could block each
  * other. Any thread.
  */
-final class PrincipalSemaphore {
+public final class PrincipalSemaphore {
     private final LongSupplier capacity;
     private final Map<String, Long> byPrincipal = new HashMap<>();
 
@@ -30,7 +30,7 @@ final class PrincipalSemaphore {
 
     private record Reservation(String principal, long permits, CompletableFuture<Void> granted) {}
 
-    PrincipalSemaphore(LongSupplier capacity) {
+    public PrincipalSemaphore(LongSupplier capacity) {
         this.capacity = capacity;
     }
 
@@ -97,7 +97,7 @@ final class PrincipalSemaphore {
     }
 
     /** The caller may fail the result to stop waiting. */
-    CompletableFuture<Void> acquire(String principal, long permits) {
+    public CompletableFuture<Void> acquire(String principal, long permits) {
         var reservation = new Reservation(principal, permits, new CompletableFuture<>());
         synchronized (this) {
             waiting.computeIfAbsent(principal, first -> new LinkedHashSet<>()).add(reservation);
@@ -111,7 +111,7 @@ final class PrincipalSemaphore {
         return reservation.granted;
     }
 
-    void release(String principal, long permits) {
+    public void release(String principal, long permits) {
         synchronized (this) {
             used -= permits;
             byPrincipal.computeIfPresent(principal, (same, held) -> held == permits ? null : held - permits);

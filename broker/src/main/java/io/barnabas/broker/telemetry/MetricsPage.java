@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The text of /metrics (Prometheus text format 0.0.4), collected anew for each request. Any thread. */
-final class MetricsPage {
+public final class MetricsPage {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
 
@@ -30,12 +30,12 @@ final class MetricsPage {
     private final Telemetry telemetry;
 
     /** @param clock a monotonic clock, in nanoseconds */
-    MetricsPage(Telemetry telemetry, LongSupplier clock) {
+    public MetricsPage(Telemetry telemetry, LongSupplier clock) {
         this(telemetry, clock, PageLimit.MAX_BYTES);
     }
 
     /** @param maxBytes for the series, without the metrics of the process and the help texts */
-    MetricsPage(Telemetry telemetry, LongSupplier clock, long maxBytes) {
+    public MetricsPage(Telemetry telemetry, LongSupplier clock, long maxBytes) {
         this.telemetry = telemetry;
         registry.register(new Families(telemetry, clock, maxBytes));
         registry.register(new ProcessFamilies());
@@ -45,7 +45,7 @@ final class MetricsPage {
      * Returns the page in UTF-8; null if another page is still being collected. Only one is collected at a time, so
      * that a thread remains free for the health checks.
      */
-    byte[] text() {
+    public byte[] text() {
         if (!telemetry.beginCollecting()) {
             return null;
         }

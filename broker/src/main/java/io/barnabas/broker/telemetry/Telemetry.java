@@ -191,7 +191,7 @@ public final class Telemetry {
      * endpoint's threads remains free for the health checks. Returns false if another page is still being collected
      * after a second. If it returns true, call {@link #endCollecting} on the same thread.
      */
-    boolean beginCollecting() {
+    public boolean beginCollecting() {
         try {
             return collecting.tryLock(WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -200,7 +200,7 @@ public final class Telemetry {
         }
     }
 
-    void endCollecting() {
+    public void endCollecting() {
         collecting.unlock();
     }
 

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.admin.RebalanceTables;
 import io.barnabas.broker.groupview.GroupRoutes;
-import io.barnabas.broker.telemetry.AdminEndpoint.Pages.Answer;
+import io.barnabas.broker.groupview.GroupRoutes.Answer;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 

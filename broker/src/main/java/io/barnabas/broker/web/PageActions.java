@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.auth.VisitorAuthenticator;
 import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** The changes that a visitor can ask for. The brokers decide by the visitor's ACLs; this class guards and logs. */
 final class PageActions {
-    static final String PATH = HttpCall.FORMS_PATH;
+    static final String PATH = "/api/actions/";
 
     private static final Logger LOG = LoggerFactory.getLogger(PageActions.class);
     private static final int MAX_LOGGED_CHARS = 500;

@@ -1,10 +1,10 @@
 package io.barnabas.broker.web;
 
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.auth.PageAccess;
 
 /** The users who may read records on the web page ({@code admin.page.records}). */
 public enum RecordReaders {
@@ -12,9 +12,6 @@ public enum RecordReaders {
     LOCAL,
     ALL,
     NONE;
-
-    private static final Pattern PROXY_HEADER =
-            Pattern.compile("Via|Forwarded|X-Forwarded-.*|X-Real-Ip", Pattern.CASE_INSENSITIVE);
 
     /** Where visitors log in, their ACLs decide, unless the operator has set the key. */
     static RecordReaders of(BrokerConfig config, PageAccess access) {
@@ -28,13 +25,7 @@ public enum RecordReaders {
         return switch (this) {
             case ALL -> true;
             case NONE -> false;
-            case LOCAL -> visitor.from().getAddress().isLoopbackAddress() && !comesThroughProxy(visitor);
+            case LOCAL -> visitor.isLocal();
         };
-    }
-
-    /** Unless it is configured to add headers, nginx can only be recognised by its old version of HTTP. */
-    private static boolean comesThroughProxy(HttpCall visitor) {
-        return visitor.protocol().equals("HTTP/1.0")
-                || visitor.headers().keySet().stream().anyMatch(PROXY_HEADER.asMatchPredicate());
     }
 }

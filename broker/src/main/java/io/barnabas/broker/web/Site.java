@@ -10,6 +10,8 @@ import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.http.auth.PageAccess;
+import io.barnabas.broker.http.auth.PageListener;
 import io.barnabas.metadata.image.MetadataImage;
 
 /**

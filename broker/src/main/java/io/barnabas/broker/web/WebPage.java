@@ -10,13 +10,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
+import io.barnabas.broker.http.auth.HostNames;
+import io.barnabas.broker.http.auth.VisitorAuthenticator;
 import io.barnabas.broker.pool.AddressGroups;
-import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -35,12 +37,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class WebPage {
     private static final Logger LOG = LoggerFactory.getLogger(WebPage.class);
     private static final String JSON = "application/json; charset=utf-8";
-    private static final String API = "/api/";
+    private static final String FORM = "application/x-www-form-urlencoded";
     private static final int SHOWN_HOST_CHARS = 260;
     private static final int MAX_ENCODINGS = 2;
     private static final int MAX_WAITING_EXAMINATIONS = 8;
 
-    private static final String LOGIN = API + "login";
     private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
             Map.entry("cluster", Brokers::cluster),
             Map.entry("traffic", Brokers::traffic),
@@ -82,59 +83,52 @@ public final class WebPage {
     public WebPage(Site site) {
         this.site = site;
         names = new HostNames(site.hostNames());
-        visitors = new VisitorAuthenticator(site);
+        visitors = new VisitorAuthenticator(site.access(), site::connect);
         actions = new PageActions(site.settings().actors());
         schemas = site.settings().openRegistry();
     }
 
-    /** Blocks while it reads from the cluster, but never waits for the visitor. */
-    HttpReply answer(HttpCall call) {
-        return route(call)
-                .with(
-                        "Content-Security-Policy",
-                        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
-                                + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
-                .with("X-Content-Type-Options", "nosniff")
-                .with("Referrer-Policy", "no-referrer")
-                .with("Cross-Origin-Resource-Policy", "same-origin");
+    Optional<HttpReply> refusalOfName(HttpCall call) {
+        var host = call.header("Host");
+        if (GroupRoutes.includes(call.uri().getPath()) ? !names.isForeignToTexts(call) : names.include(host)) {
+            return Optional.empty();
+        }
+        return Optional.of(error(
+                403,
+                "The web UI is not shown under the name " + shown(host)
+                        + ", because another site could use such a name"
+                        + " to read it. Open it by the IP address or the host name of the broker."));
     }
 
-    private HttpReply route(HttpCall call) {
-        var path = call.uri().getPath();
-        var host = call.header("Host");
-        if (GroupRoutes.includes(path) ? names.isForeignToTexts(call) : !names.include(host)) {
-            return error(
-                    403,
-                    "The web UI is not shown under the name " + shown(host)
-                            + ", because another site could use such a name"
-                            + " to read it. Open it by the IP address or the host name of the broker.");
-        } else if (isAboutSession(call, path)) {
-            return inTurn(call, () -> changeSession(call, path));
-        } else if (call.method().equals("POST") && path.startsWith(PageActions.PATH)) {
-            return actions.refusal(call).map(reason -> error(403, reason)).orElseGet(() -> act(call));
-        } else if (!call.method().equals("GET") && !call.isHead()) {
-            return error(405, "This path is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
-        } else if (path.equals(API + "features")) {
-            var off = actions.whyOff(call);
-            return json(
-                    200,
-                    Answer.of(
-                            "actions",
-                            off.isEmpty(),
-                            "whyNoActions",
-                            off.orElse(null),
-                            "registry",
-                            schemas.isPresent()));
-        } else if (path.equals(API + "subjects")) {
-            return actions.whyOff(call).map(reason -> error(403, reason)).orElseGet(() -> subjects(call));
-        } else if (path.equals(API + "doctor")) {
-            return inTurn(examinations, call, () -> ask(call, Diagnosis::read));
-        } else if (path.startsWith(API)) {
-            return inTurn(call, () -> ask(call, ENDPOINTS.get(path.substring(API.length()))));
-        } else if (GroupRoutes.includes(path)) {
-            return inTurn(call, () -> groupText(call));
-        }
-        return file(path);
+    Optional<HttpReply> refusalOfAction(HttpCall call) {
+        return refusalOfName(call).or(() -> actions.refusal(call).map(reason -> error(403, reason)));
+    }
+
+    static HttpReply readOnly() {
+        return error(405, "This path is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
+    }
+
+    HttpReply features(HttpCall call) {
+        var off = actions.whyOff(call);
+        return json(
+                200,
+                Answer.of("actions", off.isEmpty(), "whyNoActions", off.orElse(null), "registry", schemas.isPresent()));
+    }
+
+    HttpReply subjects(HttpCall call) {
+        return actions.whyOff(call).map(reason -> error(403, reason)).orElseGet(() -> writableSubjects(call));
+    }
+
+    HttpReply doctor(HttpCall call) {
+        return inTurn(examinations, call, () -> ask(call, Diagnosis::read));
+    }
+
+    HttpReply view(HttpCall call) {
+        return inTurn(call, () -> ask(call, ENDPOINTS.get(call.pathParameter("view"))));
+    }
+
+    HttpReply groupPage(HttpCall call) {
+        return inTurn(call, () -> groupText(call));
     }
 
     /** Anybody may send 380 KiB, which take six times as much in JSON. */
@@ -152,7 +146,7 @@ public final class WebPage {
                 .with("Cache-Control", "no-store");
     }
 
-    private static HttpReply file(String path) {
+    static HttpReply file(String path) {
         try {
             var file = PageFiles.read(path);
             return file == null
@@ -164,18 +158,19 @@ public final class WebPage {
         }
     }
 
-    private static boolean isAboutSession(HttpCall call, String path) {
-        return call.method().equals("POST")
-                && call.header(VisitorAuthenticator.SESSION) != null
-                && (path.equals(LOGIN) || path.equals(API + "logout"));
+    HttpReply logIn(HttpCall call) {
+        return changeSession(call, () -> Answer.of("session", visitors.logIn(call)));
     }
 
-    private Object changeSession(HttpCall call, String path) {
-        if (path.equals(LOGIN)) {
-            return Answer.of("session", visitors.logIn(call));
-        }
-        visitors.logOut(call);
-        return Answer.of();
+    HttpReply logOut(HttpCall call) {
+        return changeSession(call, () -> {
+            visitors.logOut(call);
+            return Answer.of();
+        });
+    }
+
+    private HttpReply changeSession(HttpCall call, Supplier<Object> change) {
+        return call.header(VisitorAuthenticator.SESSION) == null ? readOnly() : inTurn(call, change);
     }
 
     private Object groupText(HttpCall call) {
@@ -210,8 +205,8 @@ public final class WebPage {
             // A browser saves this type and never shows or runs it, whatever the bytes look like.
             return new HttpReply(200, "application/octet-stream", download.content())
                     .with("Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");
-        } else if (answer instanceof AdminEndpoint.Pages.Answer page) {
-            return HttpReply.text(page.status(), page.text());
+        } else if (answer instanceof GroupRoutes.Answer page) {
+            return page.reply();
         }
         return json(200, answer);
     }
@@ -242,11 +237,13 @@ public final class WebPage {
     }
 
     /** An action that may wait for the registry runs after its turn, so that no other request waits with it. */
-    private HttpReply act(HttpCall call) {
+    HttpReply act(HttpCall call) {
         var afterTurn = new AtomicReference<Supplier<Object>>();
         var reply = inTurn(call, () -> {
             var visitor = visitors.admit(call);
-            var form = Parameters.parse(call.bodyText(), site.nodeId(), false).with(schemas);
+            boolean isForm = call.headers().getOrDefault("Content-Type", "").startsWith(FORM);
+            var form = Parameters.parse(isForm ? call.bodyText() : "", site.nodeId(), false)
+                    .with(schemas);
             Supplier<Object> action = () -> attempts.once(call, visitor.name(), form, () -> {
                 try (var client = site.connect(visitor.security())) {
                     return PageActions.run(call, visitor.name(), form, client);
@@ -262,7 +259,7 @@ public final class WebPage {
     }
 
     /** Checks the user's permission in a turn, and waits for the registry after it. */
-    private HttpReply subjects(HttpCall call) {
+    private HttpReply writableSubjects(HttpCall call) {
         var permitted = new AtomicReference<Parameters>();
         var reply = inTurn(
                 call,

@@ -1,47 +1,97 @@
 package io.barnabas.broker.web;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.groupview.GroupRoutes;
+import io.barnabas.broker.http.HttpAuthentication;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
-import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.http.HttpRoute;
+import io.barnabas.broker.http.HttpRoutes;
+import io.barnabas.broker.http.auth.HostNames;
 
 /**
- * Serves the text pages of the admin endpoint, and the web page. The web page is created when it is opened for the
- * first time, so that it does not delay the start and uses no memory before. Any thread.
+ * The routes of the web page. The page is created when it is opened for the first time, so that it does not delay the
+ * start and uses no memory before. Any thread.
  */
-public final class WebPageEntrance implements AdminEndpoint.Pages {
-    private final AdminEndpoint.Pages texts;
+public final class WebPageEntrance {
+    private static final int MAX_FORM_BYTES = 1 << 20;
+
+    private final boolean isSecured;
     private final Supplier<Site> site;
     private WebPage page;
     private HostNames names;
 
-    /** @param texts the text pages */
-    public WebPageEntrance(AdminEndpoint.Pages texts, Supplier<Site> site) {
-        this.texts = texts;
+    /** @param isSecured whether this also serves the text pages about groups, with the visitor's permissions */
+    public WebPageEntrance(boolean isSecured, Supplier<Site> site) {
+        this.isSecured = isSecured;
         this.site = site;
     }
 
-    @Override
-    public Answer page(String path, String query) {
-        return isSecured() ? null : texts.page(path, query);
+    public void addTo(AdminEndpoint endpoint) {
+        endpoint.refuseOtherSites(call -> names().isForeignToTexts(call));
+        var ownName = refusing(call -> page().refusalOfName(call));
+        var mayAct = refusing(call -> page().refusalOfAction(call));
+        var routes = endpoint.routes()
+                .add(route("POST", "/api/login", ownName, call -> page().logIn(call)))
+                .add(route("POST", "/api/logout", ownName, call -> page().logOut(call)))
+                .add(HttpRoute.blocking(
+                        "POST",
+                        PageActions.PATH + "{action...}",
+                        mayAct,
+                        MAX_FORM_BYTES,
+                        call -> guarded(page().act(call))))
+                .add(route("GET", "/api/features", ownName, call -> page().features(call)))
+                .add(route("GET", "/api/subjects", ownName, call -> page().subjects(call)))
+                .add(route("GET", "/api/doctor", ownName, call -> page().doctor(call)));
+        addReadOnly(routes, List.of("/api/{view...}"), ownName, call -> page().view(call));
+        addReadOnly(
+                routes,
+                List.of("/", "/web/{file...}"),
+                ownName,
+                call -> WebPage.file(call.uri().getPath()));
+        if (isSecured) {
+            addReadOnly(routes, GroupRoutes.PATHS, ownName, call -> page().groupPage(call));
+        }
     }
 
-    @Override
-    public Function<HttpCall, HttpReply> web(String path) {
-        boolean isOfPage = path.equals("/") || path.startsWith("/web/") || path.startsWith("/api/");
-        return isOfPage || (GroupRoutes.includes(path) && isSecured()) ? page()::answer : null;
+    private static void addReadOnly(
+            HttpRoutes routes,
+            List<String> paths,
+            HttpAuthentication<Void> authentication,
+            Function<HttpCall, HttpReply> handler) {
+        for (var path : paths) {
+            routes.add(route("GET", path, authentication, handler))
+                    .add(route(HttpRoute.ANY_METHOD, path, authentication, call -> WebPage.readOnly()));
+        }
     }
 
-    @Override
-    public boolean isForeign(HttpCall call) {
-        return names().isForeignToTexts(call);
+    private static HttpRoute<Void> route(
+            String method,
+            String path,
+            HttpAuthentication<Void> authentication,
+            Function<HttpCall, HttpReply> handler) {
+        return HttpRoute.blocking(
+                method, path, authentication, HttpRoute.NO_BODY, call -> guarded(handler.apply(call)));
     }
 
-    private boolean isSecured() {
-        return site.get().access().isSecured();
+    private static HttpAuthentication<Void> refusing(Function<HttpCall, Optional<HttpReply>> refusal) {
+        return HttpAuthentication.refusing(call -> refusal.apply(call).map(WebPageEntrance::guarded));
+    }
+
+    /** Lets browsers run only the page's own scripts and styles, and keeps other sites from embedding a response. */
+    private static HttpReply guarded(HttpReply reply) {
+        return reply.with(
+                        "Content-Security-Policy",
+                        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+                                + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+                .with("X-Content-Type-Options", "nosniff")
+                .with("Referrer-Policy", "no-referrer")
+                .with("Cross-Origin-Resource-Policy", "same-origin");
     }
 
     private synchronized WebPage page() {

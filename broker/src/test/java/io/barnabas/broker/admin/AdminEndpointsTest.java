@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.HandRunPartitions;
@@ -84,8 +83,7 @@ class AdminEndpointsTest {
     }
 
     private static String page(Telemetry telemetry) throws Exception {
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             var uri = URI.create("http://127.0.0.1:" + endpoint.port() + "/metrics");
             return HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())

@@ -5,10 +5,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.client.security.ScramAlgorithm;
-import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.network.GuardedListener;
+import io.barnabas.broker.network.http.HttpRequestReader;
 import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.sasl.mechanism.PlainServer;
 import io.barnabas.broker.security.sasl.mechanism.ScramServer;
@@ -32,6 +33,7 @@ import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;
+import io.netty.buffer.Unpooled;
 
 import static io.barnabas.broker.network.GuardedListener.PASSWORD;
 import static io.barnabas.broker.network.GuardedListener.framed;
@@ -189,7 +191,9 @@ enum Target {
         @Override
         void run(byte[] input) {
             try {
-                assertNotNull(HttpCall.parse(text(input), null).uri().getPath());
+                new HttpRequestReader()
+                        .readHead(Unpooled.wrappedBuffer(input, "\r\n\r\n".getBytes(UTF_8)), null, Optional.empty())
+                        .ifPresent(call -> assertNotNull(call.uri().getPath()));
             } catch (IllegalArgumentException e) {
                 assertTrue(e.getMessage().endsWith("."), e.getMessage());
             }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
@@ -42,7 +42,7 @@ class LagsTest {
         var telemetry = new Telemetry();
         telemetry.source(
                 new Lags(world.groups, world.partitions, partitions -> Map.of(), 1_000, System::currentTimeMillis));
-        endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null);
+        endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {});
     }
 
     @AfterEach
@@ -102,7 +102,7 @@ class LagsTest {
         var telemetry = new Telemetry();
         telemetry.source(new Lags(world.groups, world.partitions, partitions -> Map.of(), 1_000, () -> 0, 50_000));
         endpoint.close();
-        endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null);
+        endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {});
         var page = scrape();
         var known = groups(page, "kafka_consumergroup_lag");
         assertEquals(6, known.size());

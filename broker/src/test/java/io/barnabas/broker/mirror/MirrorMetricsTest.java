@@ -4,7 +4,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
@@ -75,8 +75,7 @@ class MirrorMetricsTest {
         new MirrorMetrics(() -> mirror).register(telemetry);
         var fine = CheckResult.pass("fine");
         String page;
-        try (var endpoint =
-                        AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> fine, () -> fine, (path, query) -> null);
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> fine, () -> fine, noPages -> {});
                 var in = URI.create("http://127.0.0.1:" + endpoint.port() + "/metrics")
                         .toURL()
                         .openStream()) {

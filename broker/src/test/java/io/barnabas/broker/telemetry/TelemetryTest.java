@@ -6,17 +6,21 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.barnabas.broker.admin.AdminEndpoint;
+import io.barnabas.broker.http.HttpReply;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ProduceResponse;
 import org.junit.jupiter.api.Test;
@@ -54,8 +58,7 @@ class TelemetryTest {
         telemetry
                 .counter("barnabas_connections_total", "Connections", "listener", "PLAINTEXT")
                 .increment();
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             var body = get(endpoint, "/metrics").body();
             for (var line : new String[] {
                 "kafka_server_brokertopicmetrics_messagesin_total 11.0",
@@ -87,8 +90,7 @@ class TelemetryTest {
     void healthAndReadinessFollowTheBroker() throws Exception {
         var healthz = new AtomicReference<>(FINE);
         var readyz = new AtomicReference<>(CheckResult.fail("The broker is not there yet."));
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, healthz::get, readyz::get, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, healthz::get, readyz::get, noPages -> {})) {
             assertEquals(200, get(endpoint, "/healthz").statusCode());
             assertEquals(503, get(endpoint, "/readyz").statusCode());
             assertEquals(
@@ -121,8 +123,7 @@ class TelemetryTest {
         };
         var logger = Logger.getLogger("com.sun.net.httpserver");
         logger.addHandler(watch);
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             for (var path : List.of("/metrics", "/healthz", "/readyz")) {
                 var answer = ask("HEAD", endpoint, path);
                 assertEquals(200, answer.statusCode(), path);
@@ -149,8 +150,7 @@ class TelemetryTest {
             }
             return List.of(Family.untyped("things_count", "Things", "kind").add(3, "a\"b"));
         });
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             var first = CompletableFuture.supplyAsync(() -> {
                 try {
                     return get(endpoint, "/metrics");
@@ -176,15 +176,15 @@ class TelemetryTest {
     void aHangingPageDoesNotBlockHealthChecks() throws Exception {
         var reached = new CountDownLatch(1);
         var release = new CountDownLatch(1);
-        AdminEndpoint.Pages pages = (path, query) -> {
+        Consumer<AdminEndpoint> pages = opened -> opened.addTextPage("/groups", call -> {
             reached.countDown();
             try {
                 release.await();
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return new AdminEndpoint.Pages.Answer(200, "late");
-        };
+            return Optional.of(HttpReply.text(200, "late"));
+        });
         try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, pages)) {
             var first = http.sendAsync(
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + endpoint.port() + "/groups"))
@@ -217,7 +217,7 @@ class TelemetryTest {
             }
             return FINE;
         };
-        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, slow, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, slow, () -> FINE, noPages -> {})) {
             var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + endpoint.port() + "/healthz"))
                     .build();
             for (int i = 0; i < clients; i++) {
@@ -236,8 +236,7 @@ class TelemetryTest {
             throw new IllegalStateException("for a test");
         });
         telemetry.source(() -> List.of(Family.gauge("things", "Things").add(3)));
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             for (int scrape = 0; scrape < 2; scrape++) {
                 var answer = get(endpoint, "/metrics");
                 assertEquals(200, answer.statusCode());
@@ -248,12 +247,11 @@ class TelemetryTest {
 
     @Test
     void aTakenPortIsAnIoException() throws Exception {
-        try (var endpoint =
-                AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null)) {
+        try (var endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, noPages -> {})) {
             assertThrows(
                     IOException.class,
                     () -> AdminEndpoint.open(
-                            "127.0.0.1", endpoint.port(), telemetry, () -> FINE, () -> FINE, (path, query) -> null));
+                            "127.0.0.1", endpoint.port(), telemetry, () -> FINE, () -> FINE, noPages -> {}));
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 import com.sun.net.httpserver.HttpServer;
+import io.barnabas.broker.http.auth.VisitorAuthenticator;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestBroker;

@@ -19,10 +19,12 @@ import java.util.concurrent.FutureTask;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.http.auth.PageAccess;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.TestBroker;
@@ -136,9 +138,14 @@ class RecordPagesIT {
     }
 
     private static AdminEndpoint serve(Site site) throws Exception {
-        var pages = new WebPageEntrance((path, query) -> null, () -> site);
+        var pages = new WebPageEntrance(false, () -> site);
         return AdminEndpoint.open(
-                "127.0.0.1", 0, new Telemetry(), () -> CheckResult.pass("ok"), () -> CheckResult.pass("ok"), pages);
+                "127.0.0.1",
+                0,
+                new Telemetry(),
+                () -> CheckResult.pass("ok"),
+                () -> CheckResult.pass("ok"),
+                pages::addTo);
     }
 
     private static String[] query(String topic, String... more) {

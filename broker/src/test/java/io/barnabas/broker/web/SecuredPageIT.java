@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.http.auth.VisitorAuthenticator;
 import io.barnabas.broker.security.acl.MoodySettings;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.CapturedLog;
@@ -374,7 +375,7 @@ class SecuredPageIT {
 
     @Test
     void theLogNamesOnlyUsersThatExist() throws Exception {
-        try (var log = CapturedLog.of(VisitorAuthenticator.class.getName())) {
+        try (var log = CapturedLog.of("io.barnabas.broker.web.VisitorAuthenticator")) {
             assertEquals(401, getAs("typed-password:x", "/api/topics").statusCode());
             assertEquals(401, getAs("alice:wrong", "/api/topics").statusCode());
             assertEquals(2, log.lines("Failed authentication").size());

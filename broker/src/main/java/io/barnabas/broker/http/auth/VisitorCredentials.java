@@ -1,4 +1,4 @@
-package io.barnabas.broker.web;
+package io.barnabas.broker.http.auth;
 
 import java.util.Base64;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.barnabas.broker.web;
+package io.barnabas.broker.http.auth;
 
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import io.barnabas.broker.config.SecurityProtocol;
  *
  * @param mechanisms those of the listener with which the page can log in; empty if it has no SASL
  */
-record PageListener(String name, SecurityProtocol protocol, List<String> mechanisms) {
+public record PageListener(String name, SecurityProtocol protocol, List<String> mechanisms) {
     static final String BY_TOKEN = "OAUTHBEARER";
     private static final Set<String> USABLE = Set.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN", BY_TOKEN);
 
@@ -20,7 +20,7 @@ record PageListener(String name, SecurityProtocol protocol, List<String> mechani
      * Empty if a visitor cannot log in anywhere. A listener without SASL is not chosen by itself on a node that has
      * others: it may be hidden behind a firewall, and its anonymous clients may be super users.
      */
-    static Optional<PageListener> of(BrokerConfig config) {
+    public static Optional<PageListener> of(BrokerConfig config) {
         var chosen = config.pageListenerName();
         if (chosen.isPresent()) {
             return chosen.map(name -> named(name, config))

@@ -1,9 +1,11 @@
-package io.barnabas.broker.web;
+package io.barnabas.broker.http.auth;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.request.ClientPrincipal;
@@ -16,24 +18,27 @@ import org.slf4j.LoggerFactory;
  * Finds out as whom the page reads for a visitor. The page has no rights of its own: each HTTP request logs in at the
  * brokers with the visitor's credentials, and they decide. Any thread.
  */
-final class VisitorAuthenticator {
+public final class VisitorAuthenticator {
     /** The page's script sends this header with every request. Scripts of other sites cannot. */
-    static final String SESSION = "X-Barnabas-Session";
+    public static final String SESSION = "X-Barnabas-Session";
 
-    private static final Logger LOG = LoggerFactory.getLogger(VisitorAuthenticator.class);
+    /** Operators may have configured the logger by this name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.broker.web.VisitorAuthenticator");
+
     private static final String ANYBODY = "*";
 
-    private final Site site;
+    private final Function<ClientSecurity, Client> connect;
     private final PageAccess access;
     private final VisitorSessions sessions = new VisitorSessions(System::nanoTime);
 
-    VisitorAuthenticator(Site site) {
-        this.site = site;
-        access = site.access();
+    /** Takes the way to create a client of the listener that {@code access} describes. */
+    public VisitorAuthenticator(PageAccess access, Function<ClientSecurity, Client> connect) {
+        this.access = access;
+        this.connect = connect;
     }
 
-    /** @param name for the log */
-    record Visitor(ClientSecurity security, String name) {}
+    /** How to connect as a visitor, and their name for the log. */
+    public record Visitor(ClientSecurity security, String name) {}
 
     /**
      * The visitor with the security of their connections.
@@ -41,7 +46,7 @@ final class VisitorAuthenticator {
      * @throws ApiException with SASL_AUTHENTICATION_FAILED if the visitor must log in, and with SECURITY_DISABLED if
      *     that would not help
      */
-    Visitor admit(HttpCall visitor) {
+    public Visitor admit(HttpCall visitor) {
         refuseIfClosed();
         if (access.mechanisms().isEmpty()) {
             refuseIfAddressMatters(visitor, ClientPrincipal.ANONYMOUS.name());
@@ -56,17 +61,17 @@ final class VisitorAuthenticator {
     }
 
     /** Returns the token of a new session. */
-    String logIn(HttpCall visitor) {
+    public String logIn(HttpCall visitor) {
         refuseIfClosed();
         return sessions.begin(verify(visitor));
     }
 
-    void logOut(HttpCall visitor) {
+    public void logOut(HttpCall visitor) {
         sessions.end(visitor.header(SESSION));
     }
 
     /** What the login form asks for. */
-    List<String> accepted() {
+    public List<String> accepted() {
         return access.mechanisms().stream()
                 .map(mechanism -> mechanism.equals(PageListener.BY_TOKEN) ? "token" : "password")
                 .distinct()
@@ -110,7 +115,7 @@ final class VisitorAuthenticator {
     private void refuseIfUnsigned(HttpCall visitor, VisitorCredentials credentials) {
         if (credentials.user() == null
                 && access.mechanisms().contains(PageListener.BY_TOKEN)
-                && !RecordReaders.LOCAL.include(visitor)
+                && !visitor.isLocal()
                 && access.believesUnsigned().getAsBoolean()) {
             throw new ApiException(
                     ErrorCode.SECURITY_DISABLED,
@@ -133,7 +138,7 @@ final class VisitorAuthenticator {
     }
 
     private boolean isAccepted(ClientSecurity security) {
-        try (var client = site.connect(security)) {
+        try (var client = connect.apply(security)) {
             client.brokers();
             return true;
         } catch (ApiException e) {
@@ -151,7 +156,7 @@ final class VisitorAuthenticator {
      * @param user null if only the brokers know it
      */
     private void refuseIfAddressMatters(HttpCall visitor, String user) {
-        if (RecordReaders.LOCAL.include(visitor)) {
+        if (visitor.isLocal()) {
             return;
         }
         if (access.mayGoByAddress()) {

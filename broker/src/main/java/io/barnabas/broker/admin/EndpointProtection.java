@@ -1,4 +1,4 @@
-package io.barnabas.broker.telemetry;
+package io.barnabas.broker.admin;
 
 import java.security.MessageDigest;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.barnabas.broker.web;
+package io.barnabas.broker.http.auth;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,13 +15,13 @@ import io.barnabas.broker.http.HttpCall;
  * point to this machine, and then read the page through the user's browser. In that case, the Host header contains the
  * name of that site.
  */
-final class HostNames {
+public final class HostNames {
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-fA-F:.%]+]|[^:\\[\\]]+)(:\\d{1,5})?");
     private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|\\d{1,3}(\\.\\d{1,3}){3}");
 
     private final Set<String> names = new HashSet<>();
 
-    HostNames(List<String> names) {
+    public HostNames(List<String> names) {
         this.names.add("localhost");
         names.forEach(this::add);
         try {
@@ -35,8 +35,8 @@ final class HostNames {
         names.add(name.toLowerCase(Locale.ROOT));
     }
 
-    /** @param header the Host header; null if there is none */
-    boolean include(String header) {
+    /** Takes the Host header, or null if there is none. */
+    public boolean include(String header) {
         var host = HOST.matcher(header == null ? "" : header);
         if (!host.matches()) {
             return false;
@@ -51,7 +51,7 @@ final class HostNames {
      * browsers are exposed to DNS rebinding. They always send Accept-Language, which scripts can
      * change but not remove, and those programs do not send it.
      */
-    boolean isForeignToTexts(HttpCall call) {
+    public boolean isForeignToTexts(HttpCall call) {
         return call.header("Accept-Language") != null && !include(call.header("Host"));
     }
 }

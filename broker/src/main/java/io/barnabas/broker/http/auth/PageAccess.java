@@ -1,4 +1,4 @@
-package io.barnabas.broker.web;
+package io.barnabas.broker.http.auth;
 
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +31,7 @@ import io.barnabas.protocol.acl.AclBinding;
  * @param believesUnsigned whether anybody can write a token that the listener accepts
  * @param whyClosed empty while the page is open
  */
-record PageAccess(
+public record PageAccess(
         boolean isSecured,
         List<String> mechanisms,
         Supplier<ClientSecurity> tls,
@@ -41,7 +41,7 @@ record PageAccess(
         BiPredicate<String, String> hasScram,
         BooleanSupplier believesUnsigned,
         Supplier<Optional<String>> whyClosed) {
-    static final PageAccess OPEN = new PageAccess(
+    public static final PageAccess OPEN = new PageAccess(
             false,
             List.of(),
             () -> ClientSecurity.NONE,
@@ -55,7 +55,7 @@ record PageAccess(
     private static final String NO_LOGIN = "This cluster is secured, and users cannot log in here. Open the web UI of"
             + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/reference/ui.md.";
 
-    static PageAccess of(BrokerConfig config, Supplier<MetadataImage> image) {
+    public static PageAccess of(BrokerConfig config, Supplier<MetadataImage> image) {
         var listener = PageListener.of(config);
         var nodeConfig = new NodeConfig(config);
         // A controller's own configuration does not show whether the brokers are secured.
@@ -84,7 +84,7 @@ record PageAccess(
     }
 
     /** The same, if the certificate at an address is made out to another name. */
-    PageAccess expecting(HostPort address, String name) {
+    public PageAccess expecting(HostPort address, String name) {
         return new PageAccess(
                 isSecured,
                 mechanisms,

@@ -1,0 +1,65 @@
+package io.barnabas.broker.network.http;
+
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLContext;
+
+import io.barnabas.broker.request.PrincipalSemaphore;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.PreferHeapByteBufAllocator;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+
+/** The one thread that reads and writes all connections of a server. It shares nothing with the Kafka listeners. */
+@SuppressWarnings("FutureReturnValueIgnored") // The expiry runs until the loop ends.
+final class HttpEventLoop {
+    /** The direct memory is promised to the Kafka listeners, and a pool would stay while the port is idle. */
+    private static final ByteBufAllocator HEAP = new PreferHeapByteBufAllocator(new UnpooledByteBufAllocator(false));
+
+    private static final int MIN_READ_BYTES = 1 << 10;
+    private static final int MAX_READ_BYTES = 16 << 10;
+    private static final int CLOSE_S = 5;
+
+    private final HttpService service;
+    private final PrincipalSemaphore requestMemory;
+    private final EventLoop loop;
+
+    HttpEventLoop(HttpService service, HttpSeats seats) {
+        this.service = service;
+        requestMemory = new PrincipalSemaphore(service.limits()::requestBytes);
+        var threads = new DefaultThreadFactory(service.name() + "-io", true);
+        loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()).next();
+        loop.scheduleWithFixedDelay(seats::expire, 1, 1, TimeUnit.SECONDS);
+    }
+
+    void serve(SocketChannel socket, Optional<SSLContext> tls, HttpSeats.Seat seat) {
+        var channel = new NioSocketChannel(socket);
+        channel.config()
+                .setAutoRead(false)
+                .setAllowHalfClosure(true)
+                .setAllocator(HEAP)
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
+        tls.ifPresent(context -> HttpsHandshakeTasks.addTls(
+                channel.pipeline(), context, service.threads().of(seat.holder())));
+        channel.pipeline()
+                .addLast(new HttpResponseEncoder(), new HttpConnection(channel, service, seat, requestMemory));
+        loop.register(channel).addListener(registration -> {
+            if (!registration.isSuccess()) {
+                seat.leave();
+            }
+        });
+    }
+
+    void close() {
+        loop.parent().shutdownGracefully(0, CLOSE_S, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_S, TimeUnit.SECONDS);
+    }
+}

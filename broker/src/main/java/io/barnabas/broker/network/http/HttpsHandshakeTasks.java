@@ -1,0 +1,57 @@
+package io.barnabas.broker.network.http;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.net.ssl.SSLContext;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslHandler;
+
+/**
+ * Runs the costly steps of a TLS handshake outside the event loop. Meanwhile it holds back reads, because Netty's
+ * handler would buffer whatever the client sends.
+ */
+final class HttpsHandshakeTasks extends ChannelOutboundHandlerAdapter implements Executor {
+    private final ChannelPipeline pipeline;
+    private final Executor threads;
+    private final AtomicInteger running = new AtomicInteger();
+
+    private HttpsHandshakeTasks(ChannelPipeline pipeline, Executor threads) {
+        this.pipeline = pipeline;
+        this.threads = threads;
+    }
+
+    static void addTls(ChannelPipeline pipeline, SSLContext context, Executor threads) {
+        var engine = context.createSSLEngine();
+        engine.setUseClientMode(false);
+        var tasks = new HttpsHandshakeTasks(pipeline, threads);
+        var tls = new SslHandler(engine, tasks);
+        // HttpSeats limits the time, and the connection that it evicts must be gone at once.
+        tls.setHandshakeTimeoutMillis(0);
+        tls.setCloseNotifyFlushTimeoutMillis(1);
+        pipeline.addLast(tasks, tls);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        running.incrementAndGet();
+        threads.execute(() -> {
+            if (pipeline.channel().isActive()) {
+                task.run();
+            }
+            if (running.decrementAndGet() == 0 && pipeline.channel().isActive()) {
+                pipeline.read();
+            }
+        });
+    }
+
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (running.get() == 0) {
+            context.read();
+        }
+    }
+}
