@@ -4,6 +4,8 @@ import java.io.IOException;
 
 import io.barnabas.broker.client.LibraryFolder;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Loads the package {@code codec} and its libraries, when the first schema is parsed. Thread-safe. */
 public final class SchemaLibraries {
     private static final String PACKAGE = SchemaLibraries.class.getPackageName() + ".codec.";
@@ -34,7 +36,16 @@ public final class SchemaLibraries {
 
     /** Parses a schema that is to be registered. Throws {@link SchemaException} if it is invalid or too large. */
     public static ParsedSchema parseNew(SchemaSource source) {
-        return parser().parseForRegistry(withinLimit(source), true);
+        var schema = parser().parseForRegistry(withinLimit(source), true);
+        // It is the canonical text that is stored and parsed again, and that can be longer than the source.
+        var stored = schema.canonicalText();
+        if (!UTF_8.newEncoder().canEncode(stored)) {
+            throw new SchemaException("The schema is invalid: it has half of a surrogate pair.");
+        }
+        if (!stored.equals(source.text())) {
+            parseStored(new SchemaSource(source.type(), stored, source.references()));
+        }
+        return schema;
     }
 
     /**

@@ -19,14 +19,19 @@ final class AvroSchemas {
     private AvroSchemas() {}
 
     static Schema parse(SchemaSource source) throws IOException {
-        return parse(source.text(), textsOf(source));
+        return parserWithReferences(source).parse(source.text());
     }
 
-    private static Schema parse(String main, Set<String> texts) {
+    /** Returns a parser that knows the types of the references, and is ready for the source's own text. */
+    static Schema.Parser parserWithReferences(SchemaSource source) throws IOException {
+        return parserWithOthers(source.text(), textsOf(source));
+    }
+
+    private static Schema.Parser parserWithOthers(String main, Set<String> texts) {
         var parser = parser(new ParseContext(NameValidator.NO_VALIDATION));
         // This leaves names unresolved until the last text.
         texts.stream().filter(text -> !text.equals(main)).forEach(parser::parseInternal);
-        return parser.parse(main);
+        return parser;
     }
 
     /** Returns the one of the source's texts that uses all others. If they use each other, it is the first. */
@@ -39,7 +44,7 @@ final class AvroSchemas {
             var used = new HashSet<String>();
             addNames(unresolved.get(text), context, used);
             if (texts.stream().allMatch(other -> other.equals(text) || isAmong(unresolved.get(other), used))) {
-                return parse(text, texts);
+                return parserWithOthers(text, texts).parse(text);
             }
         }
         throw new SchemaException(

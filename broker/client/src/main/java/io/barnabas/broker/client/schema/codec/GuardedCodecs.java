@@ -48,8 +48,8 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
     @Override
     public ParsedSchema parseForRegistry(SchemaSource source, boolean isNew) {
         return new GuardedSchema(guard("The schema is invalid", () -> switch (source.type()) {
-            case AVRO -> new ParsedAvroSchema(AvroSchemas.parse(source));
-            case JSON -> throw new SchemaException("The registry does not support this type of schema.");
+            case AVRO -> new ParsedAvroSchema(source, isNew);
+            case JSON -> new ParsedJsonSchema(source, isNew);
 
             case PROTOBUF -> throw new SchemaException("The registry does not support Protobuf.");
         }));

@@ -50,8 +50,17 @@ record JsonInput(JsonNode node, JsonInput parent, String step) {
             .build();
 
     static JsonNode parse(String json) throws IOException {
+        return parse(MAPPER.createParser(json));
+    }
+
+    /** The last value of a key counts. */
+    static JsonNode parseWithRepeatedKeys(String json) throws IOException {
+        return parse(MAPPER.createParser(json).disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION));
+    }
+
+    private static JsonNode parse(JsonParser parser) throws IOException {
         JsonNode tree;
-        try (var in = new NegativeZeroParser(MAPPER.createParser(json))) {
+        try (var in = new NegativeZeroParser(parser)) {
             tree = MAPPER.readTree(in);
         }
         if (tree == null) {

@@ -1,40 +1,56 @@
 package io.barnabas.broker.client.schema.codec;
 
+import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 
 import io.barnabas.broker.client.schema.CheckBudget;
 import io.barnabas.broker.client.schema.CompatibilityPolicy;
 import io.barnabas.broker.client.schema.ParsedSchema;
 import io.barnabas.broker.client.schema.SchemaIncompatibility;
+import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
+import io.barnabas.broker.client.schema.codec.compatibility.AvroCompatibility;
 import org.apache.avro.Schema;
-import org.apache.avro.SchemaCompatibility;
 
 /** An Avro schema in a registry. */
-record ParsedAvroSchema(Schema schema) implements ParsedSchema {
+final class ParsedAvroSchema implements ParsedSchema {
+    private final Schema schema;
+    private final Collection<Schema> referencedTypes;
+
+    ParsedAvroSchema(SchemaSource source, boolean isNew) throws IOException {
+        var parser = AvroSchemas.parserWithReferences(source);
+        var referenced = parser.getTypes();
+        schema = parser.parse(source.text());
+        referencedTypes = List.copyOf(referenced.values());
+        if (isNew) {
+            new AvroValidator(referenced.keySet()).validate(schema, 0);
+        }
+    }
+
     @Override
     public SchemaType type() {
         return SchemaType.AVRO;
     }
 
     @Override
+    @SuppressWarnings("deprecation") // Avro has no other way to print a type by its name only.
     public String canonicalText() {
-        return schema.toString();
+        return schema.toString(referencedTypes, false);
     }
 
     @Override
     public String normalizedText() {
-        return canonicalText();
+        return AvroNormalizer.normalize(canonicalText());
+    }
+
+    @Override
+    public String inlinedText() {
+        return schema.toString();
     }
 
     @Override
     public List<SchemaIncompatibility> checkReads(ParsedSchema writer, CompatibilityPolicy policy, CheckBudget budget) {
-        return SchemaCompatibility.checkReaderWriterCompatibility(schema, ((ParsedAvroSchema) writer).schema)
-                .getResult()
-                .getIncompatibilities()
-                .stream()
-                .map(each -> new SchemaIncompatibility(
-                        each.getLocation(), each.getType().name(), each.getMessage()))
-                .toList();
+        return AvroCompatibility.check(schema, ((ParsedAvroSchema) writer).schema, budget);
     }
 }
