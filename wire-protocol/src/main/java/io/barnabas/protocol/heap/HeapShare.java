@@ -69,6 +69,8 @@ public enum HeapShare {
     COORDINATOR_RECORD(Use.LIMIT, 6.25, 4),
     BACKUP(Use.LIMIT, 6.25),
     UPLOAD_INDEX(Use.LIMIT, 12.5),
+    /** The schema registry's cache of parsed schemas. */
+    PARSED_SCHEMAS(Use.LIMIT, 1.6),
     /** The parts that a restore copies at the same time. */
     RESTORED_PARTS(Use.LIMIT, 6.25, 8),
 

@@ -2,7 +2,6 @@ package io.barnabas.broker.registry.state;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 
@@ -48,7 +47,7 @@ public final class IdRecords {
     public static List<RegistryRecord> preserve(RegistryImage image) {
         var records = new ArrayList<RegistryRecord>();
         image.highestIds.keySet().forEach(context -> records.addAll(keepHighest(image, context)));
-        image.vanishedIds.forEach((id, fingerprint) -> records.add(pin(id, fingerprint, 0)));
+        image.vanishedIds.forEach((id, pin) -> records.add(id.record(pin, 0)));
         for (var key : image.entries.spellings().keySet()) {
             if (image.entries.get(key) == null) {
                 records.addAll(image.tombstones(key));
@@ -61,10 +60,6 @@ public final class IdRecords {
         var key = highestIdKey(context);
         int highest = image.highestId(context);
         return image.storedId(key) < highest ? List.of(key.record(mark(highest), 0)) : List.of();
-    }
-
-    static RegistryRecord pin(RegistryKey id, UUID fingerprint, int owner) {
-        return id.record(JsonFields.EMPTY.with(StoredEntry.FINGERPRINT, fingerprint.toString()), owner);
     }
 
     private static RegistryKey highestIdKey(String context) {

@@ -11,12 +11,20 @@ import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 public final class RegistryChange {
     private final List<RegistryRecord> records = new ArrayList<>();
     private final int owner;
+    private final RegistryImage original;
     private RegistryImage image;
 
     /** @param owner the number of the principal that asks */
     public RegistryChange(RegistryImage image, int owner) {
+        this.original = image;
         this.image = image;
         this.owner = owner;
+    }
+
+    /** How much more heap the owner's records take after the changes so far. */
+    public long addedBytes() {
+        return image.bytesByOwner().getOrDefault(owner, 0L)
+                - original.bytesByOwner().getOrDefault(owner, 0L);
     }
 
     /** The image with the changes so far. */
@@ -96,10 +104,11 @@ public final class RegistryChange {
             append(replacement);
             return;
         }
-        var earlier = image.value(version.idKey());
-        var pin = meaning.isEmpty() && earlier.isPresent()
-                ? version.idKey().record(earlier.get(), entry.owner())
-                : IdRecords.pin(version.idKey(), meaning.orElse(version.fingerprint()), entry.owner());
+        var pinned = image.schemaOf(version.subject().context(), version.id())
+                .map(original::pinOf)
+                .or(() -> image.value(version.idKey()))
+                .orElseGet(() -> original.pinOf(version));
+        var pin = version.idKey().record(pinned, entry.owner());
         append(List.of(pin));
         append(replacement);
         if (meaning.isEmpty() && meaningIn(image, version).isPresent()) {

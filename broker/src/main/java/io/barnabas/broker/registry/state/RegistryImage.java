@@ -26,14 +26,14 @@ public final class RegistryImage {
     // These two remember what another registry has deleted without a trace, until IdRecords writes it down. They only
     // keep ids from being used again.
     final TreePMap<String, Integer> highestIds;
-    final TreePMap<RegistryKey, UUID> vanishedIds;
+    final TreePMap<RegistryKey, JsonFields> vanishedIds;
 
     private RegistryImage(
             long nextOffset,
             EntryTable entries,
             VersionTable versions,
             TreePMap<String, Integer> highestIds,
-            TreePMap<RegistryKey, UUID> vanishedIds) {
+            TreePMap<RegistryKey, JsonFields> vanishedIds) {
         this.nextOffset = nextOffset;
         this.entries = entries;
         this.versions = versions;
@@ -95,7 +95,7 @@ public final class RegistryImage {
             if (before != null
                     && changed.get(before.idKey()) == null
                     && table.byId().get(before.idKey()).findAny().isEmpty()) {
-                vanished = vanished.plus(before.idKey(), before.fingerprint());
+                vanished = vanished.plus(before.idKey(), pinOf(before));
             }
             vanished = after == null ? vanished : vanished.minus(after.idKey());
         }
@@ -148,6 +148,11 @@ public final class RegistryImage {
         return List.copyOf(contexts);
     }
 
+    /** The contexts that have ever given out an id, sorted, with the deleted ones. */
+    public Set<String> contextsWithIds() {
+        return highestIds.keySet();
+    }
+
     /** The subjects of one context whose names begin alike, sorted, with the soft-deleted ones. */
     public Stream<QualifiedSubject> subjects(QualifiedSubject prefix) {
         return VersionIndex.range(
@@ -192,12 +197,29 @@ public final class RegistryImage {
     }
 
     /** Whether an id that has no schema now has had another one than this. */
-    public boolean hadOtherSchema(String context, int id, UUID fingerprint) {
-        var key = RegistryKey.ofId(context, id);
-        var pin = entries.get(key);
-        return pin != null
-                ? !isPinnedTo(pin, fingerprint)
-                : !vanishedIds.getOrDefault(key, fingerprint).equals(fingerprint);
+    public boolean hadOtherSchema(StoredVersion version) {
+        var pin = value(version.idKey()).orElse(vanishedIds.get(version.idKey()));
+        return pin != null && !pin.equals(pinOf(version));
+    }
+
+    /** Has the ids of the references too, because a subject and version can name another schema after a deletion. */
+    JsonFields pinOf(StoredVersion version) {
+        var ids = version.content().references().stream()
+                .map(reference -> referenced(version.subject(), reference)
+                        .map(StoredVersion::id)
+                        .orElse(-1))
+                .toList();
+        return JsonFields.EMPTY
+                .with(StoredEntry.FINGERPRINT, version.fingerprint().toString())
+                .with(StoredEntry.REFERENCED_IDS, ids);
+    }
+
+    /** The version that a reference names, even if it is soft-deleted. */
+    public Optional<StoredVersion> referenced(QualifiedSubject referrer, VersionReference reference) {
+        var subject = referrer.resolve(reference.subject());
+        return reference.version() == VersionReference.LATEST
+                ? latest(subject)
+                : Optional.ofNullable(versions(subject).get(reference.version()));
     }
 
     private static boolean isPinnedTo(StoredEntry pin, UUID fingerprint) {

@@ -10,6 +10,7 @@ record StoredEntry(long offset, JsonFields fields, StoredVersion version, int ow
     static final String OWNER = "barnabasOwner";
     static final String HIGHEST_ID = "highestId";
     static final String FINGERPRINT = "fingerprint";
+    static final String REFERENCED_IDS = "referencedIds";
 
     /** The nodes in the image's maps, apart from what the estimate for the fields covers. */
     private static final int OVERHEAD_BYTES = 256;

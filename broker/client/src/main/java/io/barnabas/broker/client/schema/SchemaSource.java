@@ -13,7 +13,7 @@ public record SchemaSource(SchemaType type, String text, Map<String, String> ref
 
     public static final int MAX_REFERENCES = 100;
 
-    long chars() {
+    public long chars() {
         return text.length()
                 + references.values().stream().mapToLong(String::length).sum();
     }

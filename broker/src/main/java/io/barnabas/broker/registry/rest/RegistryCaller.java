@@ -1,0 +1,42 @@
+package io.barnabas.broker.registry.rest;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+import io.barnabas.broker.coordinator.StateOwners;
+import io.barnabas.broker.http.auth.HttpUser;
+import io.barnabas.broker.registry.rules.RegistryPermissions;
+
+/** Who asks the registry, and the threads that work for it. */
+public interface RegistryCaller {
+    String principal();
+
+    /** For work of a few milliseconds. */
+    Executor quickThreads();
+
+    /** For work that may take seconds. */
+    Executor slowThreads();
+
+    /** Runs code that asks for permissions. It must have no effects, because it is repeated for an authorizer plugin. */
+    <T> CompletionStage<T> withPermissions(Function<RegistryPermissions, T> code);
+
+    static RegistryCaller of(HttpUser user) {
+        return new AuthenticatedCaller(user.context(), user.quickThreads(), user.slowThreads());
+    }
+
+    /** A caller that may do everything. */
+    static RegistryCaller trusted(Executor threads) {
+        return new FixedCaller(StateOwners.ANONYMOUS_PRINCIPAL, RegistryPermissions.ALL, threads, threads);
+    }
+
+    /** A caller whose permissions are known at once. */
+    record FixedCaller(String principal, RegistryPermissions permissions, Executor quickThreads, Executor slowThreads)
+            implements RegistryCaller {
+        @Override
+        public <T> CompletionStage<T> withPermissions(Function<RegistryPermissions, T> code) {
+            return CompletableFuture.completedStage(permissions).thenApply(code);
+        }
+    }
+}

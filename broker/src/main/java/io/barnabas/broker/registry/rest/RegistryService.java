@@ -1,0 +1,174 @@
+package io.barnabas.broker.registry.rest;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import io.barnabas.broker.coordinator.StateRoom;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.registry.rules.ParsedSchemaCache;
+import io.barnabas.broker.registry.rules.RegistryPermissions;
+import io.barnabas.broker.registry.rules.RegistryView;
+import io.barnabas.broker.registry.rules.RequestWork;
+import io.barnabas.broker.registry.rules.SchemaRequest;
+import io.barnabas.broker.registry.rules.TextForm;
+import io.barnabas.broker.registry.state.QualifiedSubject;
+import io.barnabas.broker.registry.state.RegistryDecision;
+import io.barnabas.broker.registry.state.RegistryError;
+import io.barnabas.broker.registry.state.RegistryException;
+import io.barnabas.broker.registry.state.RegistryImage;
+import io.barnabas.broker.registry.state.SchemaContent;
+import io.barnabas.broker.registry.state.StoredVersion;
+import io.barnabas.broker.registry.store.RegistryStore;
+import io.barnabas.broker.registry.store.RegistryStoreException;
+import io.barnabas.protocol.heap.HeapShare;
+
+/**
+ * Runs the registry's rules on its store, without HTTP. Any thread; never blocks. A stage fails with a {@link
+ * RegistryException} if the request is refused or the store is at fault. The functions may be called several times.
+ */
+public final class RegistryService {
+    /** A write starts again only after another has succeeded, so this takes a subject that never comes to rest. */
+    private static final long MAX_WRITE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final ParsedSchemaCache cache = new ParsedSchemaCache(HeapShare.PARSED_SCHEMAS.bytes());
+    private final RegistryStore store;
+    private final StateRoom memory;
+    private final LongSupplier nanoClock;
+
+    public RegistryService(RegistryStore store, StateRoom memory, LongSupplier nanoClock) {
+        this.store = store;
+        this.memory = memory;
+        this.nanoClock = nanoClock;
+    }
+
+    public CompletionStage<StoredVersion> register(
+            RegistryCaller caller, QualifiedSubject subject, SchemaRequest request) {
+        return change(caller, view -> view.registrations().register(subject, request));
+    }
+
+    /** Answers from a state that has all acknowledged writes. */
+    public <T> CompletionStage<T> read(RegistryCaller caller, Function<RegistryView, T> query) {
+        return read(caller, caller.slowThreads(), query);
+    }
+
+    <T> CompletionStage<T> read(RegistryCaller caller, Executor threads, Function<RegistryView, T> query) {
+        return withCodes(store.current()).thenComposeAsync(image -> ask(caller, image, query), threads);
+    }
+
+    /** Answers a known id at once, even without a leader. For the hint, see {@link SchemaQueries#byId}. */
+    public CompletionStage<StoredVersion> schemaById(RegistryCaller caller, int id, QualifiedSubject hint) {
+        return readById(caller, id, hint, view -> view.schemas().byId(id, hint));
+    }
+
+    <T> CompletionStage<T> readById(
+            RegistryCaller caller, int id, QualifiedSubject hint, Function<RegistryView, T> query) {
+        var image = store.image();
+        if (view(caller, image, RegistryPermissions.ALL, newWork()).schemas().isContextKnown(id, hint)) {
+            return readUnchanging(caller, image, query);
+        }
+        // A context that this broker has not heard of may have the id under that subject. Without a leader, a registry
+        // that has never used contexts still answers.
+        return read(caller, caller.quickThreads(), query)
+                .exceptionallyComposeAsync(
+                        failure -> {
+                            boolean isUnambiguous = image.contextsWithIds().equals(Set.of(hint.context()));
+                            return isUnambiguous && hasCode(failure, RegistryError.NO_LEADER)
+                                    ? ask(caller, image, query)
+                                            .exceptionallyCompose(unknown -> CompletableFuture.failedStage(failure))
+                                    : CompletableFuture.failedStage(failure);
+                        },
+                        caller.quickThreads());
+    }
+
+    /** For a quick query whose answer never changes. Only a refusal needs a state that has caught up. */
+    <T> CompletionStage<T> readUnchanging(RegistryCaller caller, Function<RegistryView, T> query) {
+        return readUnchanging(caller, store.image(), query);
+    }
+
+    private <T> CompletionStage<T> readUnchanging(
+            RegistryCaller caller, RegistryImage image, Function<RegistryView, T> query) {
+        return ask(caller, image, query)
+                .exceptionallyCompose(failure -> CompletableFutures.unwrap(failure) instanceof RegistryException
+                        ? read(caller, caller.quickThreads(), query)
+                        : CompletableFuture.failedStage(failure));
+    }
+
+    /** Prints a version that the caller was allowed to read. Its references cannot go while it exists. */
+    CompletionStage<SchemaContent> print(
+            RegistryCaller caller, RegistryImage image, StoredVersion version, TextForm form) {
+        return CompletableFuture.supplyAsync(
+                () -> view(caller, image, RegistryPermissions.ALL, newWork())
+                        .schemas()
+                        .inForm(version, form),
+                caller.slowThreads());
+    }
+
+    /** Completes when the decision is committed. {@link RequestWork} explains why it is made twice. */
+    public <T> CompletionStage<T> change(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
+        return withCodes(attempt(caller, decide, newWork(), nanoClock.getAsLong()));
+    }
+
+    private <T> CompletionStage<T> attempt(
+            RegistryCaller caller,
+            Function<RegistryView, RegistryDecision<T>> decide,
+            RequestWork work,
+            long startNanos) {
+        return store.current()
+                .thenComposeAsync(
+                        image -> caller.withPermissions(
+                                permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))),
+                        caller.slowThreads())
+                .thenCompose(prepared -> prepared.records().isEmpty()
+                        ? CompletableFuture.completedStage(prepared.answer())
+                        : store.write(image -> decide.apply(view(caller, image, work.recall(), work))))
+                .exceptionallyCompose(failure -> {
+                    if (!(CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult)) {
+                        return CompletableFuture.failedStage(failure);
+                    }
+                    if (nanoClock.getAsLong() - startNanos > MAX_WRITE_NANOS) {
+                        throw RegistryError.TIMEOUT.exception(
+                                "Others kept changing the subject during the checks. Nothing was stored; try again.");
+                    }
+                    return attempt(caller, decide, work, startNanos);
+                });
+    }
+
+    private <T> CompletionStage<T> ask(RegistryCaller caller, RegistryImage image, Function<RegistryView, T> query) {
+        return caller.withPermissions(permissions -> query.apply(view(caller, image, permissions, newWork())));
+    }
+
+    private RequestWork newWork() {
+        return new RequestWork(cache, nanoClock);
+    }
+
+    private RegistryView view(
+            RegistryCaller caller, RegistryImage image, RegistryPermissions permissions, RequestWork work) {
+        return new RegistryView(image, store.isFollowing(), caller.principal(), permissions, work, memory);
+    }
+
+    private static boolean hasCode(Throwable failure, RegistryError error) {
+        return CompletableFutures.unwrap(failure) instanceof RegistryException refusal && refusal.error() == error;
+    }
+
+    private static <T> CompletionStage<T> withCodes(CompletionStage<T> stage) {
+        return stage.exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                CompletableFutures.unwrap(failure) instanceof RegistryStoreException fault
+                        ? codeOf(fault).exception(fault.getMessage())
+                        : failure));
+    }
+
+    private static RegistryError codeOf(RegistryStoreException fault) {
+        return switch (fault.reason()) {
+            case FAILED -> RegistryError.STORE_FAILED;
+            case TIMEOUT -> RegistryError.TIMEOUT;
+            case NO_LEADER -> RegistryError.NO_LEADER;
+            case READ_ONLY -> RegistryError.NOT_PERMITTED;
+            case TOO_LARGE -> RegistryError.TOO_LARGE;
+        };
+    }
+}

@@ -1,0 +1,22 @@
+package io.barnabas.broker.registry.rules;
+
+import io.barnabas.broker.client.schema.ParsedSchema;
+
+/** The ways to print a schema. */
+public enum TextForm {
+    CANONICAL,
+    NORMALIZED,
+    /** Protobuf as a descriptor in Base64. */
+    SERIALIZED,
+    /** Avro with the definitions of the types that it refers to. */
+    INLINED;
+
+    String print(ParsedSchema schema) {
+        return switch (this) {
+            case CANONICAL -> schema.canonicalText();
+            case NORMALIZED -> schema.normalizedText();
+            case SERIALIZED -> schema.serializedText();
+            case INLINED -> schema.inlinedText();
+        };
+    }
+}
