@@ -19,6 +19,7 @@ import io.barnabas.broker.admin.FeatureSeries;
 import io.barnabas.broker.admin.NodeMetrics;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.admin.ProcessSeries;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.SecurityRefusals;
@@ -32,10 +33,10 @@ import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.objectstore.ObjectStores;
+import io.barnabas.broker.registry.endpoint.RegistryEndpoint;
 import io.barnabas.broker.telemetry.JmxThread;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.controller.limits.PartitionHeap;
-import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.RealDisk;
@@ -63,6 +64,9 @@ public final class Broker implements AutoCloseable {
     private final CompletableFuture<Void> booted = new CompletableFuture<>();
 
     private NodeSecurity security;
+    /** Null if the schema registry is off. */
+    private RegistryEndpoint registry;
+
     private volatile BrokerServer server;
     private volatile boolean started;
 
@@ -181,6 +185,7 @@ public final class Broker implements AutoCloseable {
         // Bind the ports first: a start that cannot succeed should fail before it touches the disk.
         environment.bind();
         controllers.bind();
+        bindRegistry();
         ports.putAll(environment.listeners().ports());
         ports.putAll(controllers.ports());
         openAdminEndpoints(telemetry);
@@ -221,6 +226,13 @@ public final class Broker implements AutoCloseable {
         broker.serve();
         telemetry.onFirstUse(broker::registerMetrics);
         security.acls().awaitReady();
+        if (registry != null) {
+            registry.serve(
+                    security.guards().logins(),
+                    security.authorizer(),
+                    broker.cluster()::image,
+                    broker::addRegistryRoutes);
+        }
         LOG.info(
                 "[broker {}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING after {} ms",
                 config.nodeId(),
@@ -240,6 +252,18 @@ public final class Broker implements AutoCloseable {
                 + controllers.ports().values().stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
+    private void bindRegistry() {
+        if (config.schemaRegistryListeners().isEmpty()) {
+            return;
+        }
+        registry = parts.add(new RegistryEndpoint(config, HttpShares.ofRegistry(config), Clock.SYSTEM));
+        try {
+            registry.bind(security.httpTls(AdminListener.REGISTRY_NAME));
+        } catch (IOException e) {
+            throw new BrokerStartException(e.getMessage(), e);
+        }
+    }
+
     private void openAdminEndpoints(Telemetry telemetry) {
         if (!config.adminListeners().isEmpty()) {
             parts.add(AdminEndpoints.open(
@@ -247,7 +271,7 @@ public final class Broker implements AutoCloseable {
                     security.ofAdminEndpoints(),
                     telemetry,
                     status,
-                    HeapShare.ADMIN_HTTP.bytes()));
+                    HttpShares.adminBytes(config)));
         }
     }
 
@@ -288,6 +312,14 @@ public final class Broker implements AutoCloseable {
     /** The port that a listener is bound to. */
     public int port(String listenerName) {
         return ports.get(listenerName);
+    }
+
+    /** The URL of the first entry of {@code schema.registry.listeners}, with the port that it is bound to. */
+    public String schemaRegistryUrl() {
+        if (registry == null) {
+            throw new IllegalStateException("This node has no schema registry. Set schema.registry.listeners.");
+        }
+        return registry.url();
     }
 
     /** The names of the listeners that have a port, for tests. */

@@ -35,6 +35,9 @@ import io.barnabas.broker.groupview.GroupPages;
 import io.barnabas.broker.history.HistoryAbandonment;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.history.PositionWriter;
+import io.barnabas.broker.http.HttpAuthentication;
+import io.barnabas.broker.http.HttpRoutes;
+import io.barnabas.broker.http.auth.HttpUser;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.request.Authorizer;
@@ -277,6 +280,11 @@ public final class BrokerServer implements AutoCloseable {
     /** The logs of this broker; null until {@link #join} has opened them. */
     LogStore logs() {
         return logs;
+    }
+
+    /** Precondition: the schema registry is on, and {@link #join} was called. */
+    void addRegistryRoutes(HttpRoutes table, HttpAuthentication<HttpUser> login) {
+        parts.registry().orElseThrow().addRoutes(table, login, identity.clusterId());
     }
 
     /** The state of the schema registry; empty if that is off. Precondition: {@link #join} was called. */

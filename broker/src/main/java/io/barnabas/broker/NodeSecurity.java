@@ -1,6 +1,11 @@
 package io.barnabas.broker;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+
+import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.admin.EndpointProtection;
 import io.barnabas.broker.client.security.SettingsException;
@@ -31,7 +36,9 @@ final class NodeSecurity implements AutoCloseable {
     private final StartedParts parts = new StartedParts();
     private final NodeConfig nodeConfig;
     private final ListenerGuards guards;
-    private final Optional<AdminTls> adminTls;
+    /** By the name of the endpoint; only those with HTTPS. */
+    private final Map<String, AdminTls> httpTls = new TreeMap<>();
+
     private final Optional<String> metricsToken;
     private final SecretCheck secretCheck;
     private final QuorumUsers users;
@@ -49,9 +56,8 @@ final class NodeSecurity implements AutoCloseable {
             var logins = parts.add(SaslListeners.of(config, telemetry, clock));
             users = new QuorumUsers(config, logins::apply);
             guards = new ListenerGuards(tls, logins, parts.add(QuotaManager.of(config, telemetry, clock)));
-            adminTls = config.adminEndpoints().stream().anyMatch(AdminListener::usesTls)
-                    ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
-                    : Optional.empty();
+            addHttpTls(AdminListener.NAME, config.adminEndpoints(), config, telemetry, clock);
+            addHttpTls(AdminListener.REGISTRY_NAME, config.schemaRegistryListeners(), config, telemetry, clock);
             acls = parts.add(EnforcedAcls.of(config, telemetry, clock));
             toBrokers = config.isBroker() ? parts.add(PeerSecurity.toBrokers(config, tls)) : PeerSecurity.NONE;
             toControllers = parts.add(PeerSecurity.toControllers(config, tls));
@@ -61,6 +67,18 @@ final class NodeSecurity implements AutoCloseable {
                     ? new ConfigException(e.getMessage())
                     : e;
         }
+    }
+
+    private void addHttpTls(
+            String name, List<AdminListener> listeners, BrokerConfig config, Telemetry telemetry, Clock clock) {
+        if (listeners.stream().anyMatch(AdminListener::usesTls)) {
+            httpTls.put(name, parts.add(new AdminTls(name, config, telemetry, clock::nowMs)));
+        }
+    }
+
+    /** Empty if the endpoint with this name has no HTTPS. */
+    Optional<SSLContext> httpTls(String name) {
+        return Optional.ofNullable(httpTls.get(name)).map(AdminTls::context);
     }
 
     ListenerGuards guards() {
@@ -76,11 +94,11 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     EndpointProtection ofAdminEndpoints() {
-        return new EndpointProtection(adminTls.map(AdminTls::context), metricsToken);
+        return new EndpointProtection(httpTls(AdminListener.NAME), metricsToken);
     }
 
     TlsChangeCheck tlsChanges() {
-        return new RequestedRenewals(guards.tls(), adminTls);
+        return new RequestedRenewals(guards.tls(), httpTls.values());
     }
 
     PeerSecurity toBrokers() {
@@ -100,7 +118,7 @@ final class NodeSecurity implements AutoCloseable {
         if (!change.configs(ConfigsImage.ResourceType.BROKER).isEmpty()) {
             var current = nodeConfig.at(change.after());
             guards.tls().reconfigure(current);
-            adminTls.ifPresent(tls -> tls.reconfigure(current));
+            httpTls.values().forEach(tls -> tls.reconfigure(current));
             guards.quotas().reconfigure(current);
         }
     }

@@ -51,6 +51,7 @@ final class RealEnvironment implements BrokerEnvironment {
     private static final String MIRROR_CLIENT_ID = "barnabas-mirror";
 
     private final ThreadCounts threadCounts;
+    private final int registryDescriptors;
     private final Telemetry telemetry;
     private final ConnectionLimits limits;
     private final Disk disk = new RealDisk();
@@ -71,6 +72,7 @@ final class RealEnvironment implements BrokerEnvironment {
         tlsChanges = security.tlsChanges();
         this.telemetry = telemetry;
         this.limits = limits;
+        registryDescriptors = HttpShares.registryDescriptors(config);
         threadCounts = ThreadCounts.of(config, Runtime.getRuntime().availableProcessors(), HeapShare.heapBytes());
         LOG.info(
                 "Network threads: {}. Threads for each log directory: up to {} that write, and as many that read",
@@ -174,7 +176,7 @@ final class RealEnvironment implements BrokerEnvironment {
 
     @Override
     public void serve(HandlerRegistry handlers, int logFilesToOpen) {
-        limits.connectionsByDescriptors(Descriptors.forConnections(logFilesToOpen));
+        limits.connectionsByDescriptors(Descriptors.forConnections(logFilesToOpen + registryDescriptors));
         network.serve(handlers, new FailureLog(), telemetry);
         telemetry.declareFixed(new IdleThreads(ioThreads::cpuNanos, threadCounts.network(), Clock.SYSTEM::nanoTime));
     }

@@ -4,6 +4,11 @@ import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
+import io.barnabas.broker.http.HttpAuthentication;
+import io.barnabas.broker.http.HttpRoutes;
+import io.barnabas.broker.http.auth.HttpUser;
+import io.barnabas.broker.registry.rest.RegistryRoutes;
+import io.barnabas.broker.registry.rest.RegistryService;
 import io.barnabas.broker.registry.store.RegistryRoom;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.registry.store.SchemaLogClient;
@@ -31,6 +36,13 @@ final class RegistryPart implements BrokerPart {
 
     RegistryStore store() {
         return store;
+    }
+
+    void addRoutes(HttpRoutes table, HttpAuthentication<HttpUser> login, String clusterId) {
+        var build = Build.read();
+        var service = new RegistryService(store, room, context.environment().clock()::nanoTime);
+        new RegistryRoutes(service, new RegistryRoutes.ServerIdentity(clusterId, build.version(), build.commit()))
+                .addTo(table, login);
     }
 
     void apply(MetadataChange change) {

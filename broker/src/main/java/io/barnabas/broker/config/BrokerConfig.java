@@ -308,6 +308,22 @@ public final class BrokerConfig {
         return list("admin.listeners").stream().map(AdminListener::parse).toList();
     }
 
+    /** Where this node serves the schema registry. Empty if it is off, and on a node that is only a controller. */
+    public List<AdminListener> schemaRegistryListeners() {
+        return isBroker()
+                ? list("schema.registry.listeners").stream()
+                        .map(text -> AdminListener.parse(AdminListener.REGISTRY_KEY, text))
+                        .toList()
+                : List.of();
+    }
+
+    /** The listener that checks the logins at the schema registry, if the operator has chosen one. */
+    public Optional<String> schemaRegistryLoginListenerName() {
+        return text("schema.registry.login.listener.name")
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.toUpperCase(Locale.ROOT));
+    }
+
     // ---- security ----
 
     /** The keys {@code ssl.*} and {@code sasl.*} as one listener sees them. */

@@ -96,6 +96,7 @@ final class ConfigChecks {
                             + " when process.roles=controller");
         }
         checkAdmin(config);
+        checkRegistry(config);
         checkEarlyListeners(config);
         AddressLimits.of(config);
         DefaultsOfTopics.check(config);
@@ -172,6 +173,17 @@ final class ConfigChecks {
                                                 .equals(name))),
                         "admin.page.listener.name must be an advertised listener of the brokers that is in"
                                 + " listener.security.protocol.map, but is " + name + "."));
+    }
+
+    private static void checkRegistry(BrokerConfig config) {
+        if (!config.schemaRegistryListeners().isEmpty()) {
+            config.schemaRegistryLoginListenerName()
+                    .ifPresent(name -> require(
+                            config.brokerListeners().stream()
+                                    .anyMatch(listener -> listener.name().equals(name)),
+                            "schema.registry.login.listener.name must be a listener of this broker, but is " + name
+                                    + "."));
+        }
     }
 
     private static void checkCordoned(BrokerConfig config) {

@@ -28,6 +28,12 @@ public final class SecurityWarnings {
                     .filter(listener ->
                             Listener.isBeyondLoopback(listener.address().host()))
                     .forEach(listener -> ofAdmin(listener, config, warnings));
+            config.schemaRegistryListeners().stream()
+                    .filter(listener -> !listener.usesTls()
+                            && Listener.isBeyondLoopback(listener.address().host()))
+                    .forEach(listener -> warnings.add("Passwords for the schema registry at " + listener.address()
+                            + " cross the network unencrypted. Use"
+                            + " https:// in schema.registry.listeners, unless a proxy adds TLS."));
         }
         return warnings;
     }
@@ -85,7 +91,9 @@ public final class SecurityWarnings {
         if (!name.equals(name.toLowerCase(Locale.ROOT))) {
             return Optional.of(key + " is ignored. Write the name of the listener in small letters.");
         }
-        return name.equals("admin") || config.securityProtocol(name.toUpperCase(Locale.ROOT)) != null
+        return name.equals("admin")
+                        || name.equals("registry")
+                        || config.securityProtocol(name.toUpperCase(Locale.ROOT)) != null
                 ? Optional.empty()
                 : Optional.of(key + " is ignored, because listener.security.protocol.map has no listener "
                         + name.toUpperCase(Locale.ROOT) + ". In the name of a variable, write __ for _ and ___ for -.");

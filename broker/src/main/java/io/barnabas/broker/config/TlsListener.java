@@ -26,7 +26,7 @@ public record TlsListener(String name, Use use, boolean serves, SecurityProtocol
         CLIENTS,
         BROKERS,
         CONTROLLERS,
-        /** Browsers and monitors, with HTTPS. */
+        /** Browsers, monitors and clients of the schema registry, with HTTPS. */
         ADMIN
     }
 
@@ -58,9 +58,9 @@ public record TlsListener(String name, Use use, boolean serves, SecurityProtocol
         return all;
     }
 
-    /** The addresses of {@code admin.listeners}. */
-    public static TlsListener ofAdmin(BrokerConfig config) {
-        return new TlsListener("ADMIN", Use.ADMIN, true, SecurityProtocol.SSL, valuesOf(config, "ADMIN"));
+    /** The admin port or the schema registry, by one of the names in {@link AdminListener}. */
+    public static TlsListener ofHttp(String name, BrokerConfig config) {
+        return new TlsListener(name, Use.ADMIN, true, SecurityProtocol.SSL, valuesOf(config, name));
     }
 
     private static Map<String, String> valuesOf(BrokerConfig config, String name) {

@@ -28,6 +28,7 @@ public final class HttpRoutes {
     private final List<Row> rows = new CopyOnWriteArrayList<>();
     private final ErrorFormat errors;
     private boolean ignoresExtraSlashes;
+    private volatile Optional<String> whySuspended = Optional.empty();
     private Optional<HttpRoute<?>> fallback = Optional.empty();
 
     /** How a service words the errors that the server finds, such as an unknown path or a body that is too large. */
@@ -54,6 +55,15 @@ public final class HttpRoutes {
     public HttpRoutes add(HttpRoute<?> route) {
         rows.add(new Row(route, segments(route.path())));
         return this;
+    }
+
+    /** Answers every request with 503 and this sentence until {@link #resume}. */
+    public void suspend(String sentence) {
+        whySuspended = Optional.of(sentence);
+    }
+
+    public void resume() {
+        whySuspended = Optional.empty();
     }
 
     /** Sets the route that answers in place of 404 and 405. */
@@ -86,8 +96,11 @@ public final class HttpRoutes {
         return errors.reply(status, sentence);
     }
 
-    /** Finds the route of a request, or throws {@link HttpRefusal} with 404 or 405. */
+    /** Finds the route of a request, or throws {@link HttpRefusal} with 404, 405 or 503. */
     public Match match(HttpCall call) {
+        whySuspended.ifPresent(sentence -> {
+            throw new HttpRefusal(error(503, sentence));
+        });
         var path = call.uri().getRawPath();
         var segments = segments(ignoresExtraSlashes ? path.replaceAll("/(?=/|$)", "") : path);
         var allowed = new TreeSet<String>();

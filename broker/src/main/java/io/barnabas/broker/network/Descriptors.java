@@ -58,6 +58,11 @@ public final class Descriptors {
                 HttpLimits.ADMIN_CONNECTIONS + HttpLimits.OTHER_DESCRIPTORS, Math.max(0, limit() - VERY_LOW_LIMIT) / 4);
     }
 
+    /** The most connections that the schema registry may have. */
+    public static int forRegistry() {
+        return (int) Math.min(4_096, limit() / 16);
+    }
+
     /** The size of each reserve for connections between nodes. Two nodes have up to four connections of each kind. */
     static int forNodes() {
         return (int) Math.max(12, Math.min(2_048, limit() / 32));

@@ -296,7 +296,7 @@ public final class WebPage {
             // After Basic, a browser shows its own dialog, which would hide the form of the page.
             boolean hasForm = call.header(VisitorAuthenticator.SESSION) != null;
             return json(status(refusal.error()), answer)
-                    .with("WWW-Authenticate", hasForm ? "Bearer" : "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
+                    .with("WWW-Authenticate", hasForm ? "Bearer" : VisitorAuthenticator.BASIC_CHALLENGE);
         }
         return json(status(refusal.error()), answer);
     }

@@ -52,6 +52,10 @@ public final class HostNames {
      * change but not remove, and those programs do not send it.
      */
     public boolean isForeignToTexts(HttpCall call) {
-        return call.header("Accept-Language") != null && !include(call.header("Host"));
+        return isOfBrowser(call) && !include(call.header("Host"));
+    }
+
+    public static boolean isOfBrowser(HttpCall call) {
+        return call.header("Accept-Language") != null;
     }
 }

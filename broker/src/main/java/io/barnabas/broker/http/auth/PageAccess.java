@@ -1,10 +1,12 @@
 package io.barnabas.broker.http.auth;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.connection.HostPort;
@@ -56,7 +58,10 @@ public record PageAccess(
             + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/reference/ui.md.";
 
     public static PageAccess of(BrokerConfig config, Supplier<MetadataImage> image) {
-        var listener = PageListener.of(config);
+        return of(config, PageListener.of(config), image);
+    }
+
+    static PageAccess of(BrokerConfig config, Optional<PageListener> listener, Supplier<MetadataImage> image) {
         var nodeConfig = new NodeConfig(config);
         // A controller's own configuration does not show whether the brokers are secured.
         boolean asksBrokers = !config.isBroker() && config.pageListenerName().isEmpty();
@@ -81,6 +86,31 @@ public record PageAccess(
                 () -> listener.isEmpty() || (asksBrokers && hasSecuredBroker(image.get()))
                         ? Optional.of(NO_LOGIN)
                         : Optional.empty());
+    }
+
+    /**
+     * The mechanisms to try, the likely ones first, because each that fails counts as a failed login. None is left out, so
+     * that the time of a refusal does not tell which users exist.
+     */
+    List<String> mechanismsFor(VisitorCredentials credentials) {
+        Predicate<String> isStored =
+                mechanism -> credentials.user() != null && hasScram.test(credentials.user(), mechanism);
+        return mechanisms.stream()
+                .filter(credentials::suit)
+                .sorted(Comparator.comparingInt(
+                        mechanism -> isStored.test(mechanism) ? 0 : mechanism.equals("PLAIN") ? 1 : 2))
+                .toList();
+    }
+
+    /** A name that belongs to no user may be a password that was typed into the wrong field. */
+    String forLog(VisitorCredentials credentials) {
+        boolean isKnown = credentials.user() == null
+                || mechanisms.stream().anyMatch(mechanism -> hasScram.test(credentials.user(), mechanism));
+        return isKnown ? credentials.toString() : "a name that has no SCRAM password";
+    }
+
+    boolean acceptsUnsignedTokens() {
+        return mechanisms.contains(PageListener.BY_TOKEN) && believesUnsigned.getAsBoolean();
     }
 
     /** The same, if the certificate at an address is made out to another name. */

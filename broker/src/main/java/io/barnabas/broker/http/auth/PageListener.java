@@ -8,7 +8,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;
 
 /**
- * The listener of the brokers through which the page reads.
+ * The listener of the brokers at which HTTP clients log in, and through which the page reads.
  *
  * @param mechanisms those of the listener with which the page can log in; empty if it has no SASL
  */
@@ -21,7 +21,10 @@ public record PageListener(String name, SecurityProtocol protocol, List<String> 
      * others: it may be hidden behind a firewall, and its anonymous clients may be super users.
      */
     public static Optional<PageListener> of(BrokerConfig config) {
-        var chosen = config.pageListenerName();
+        return of(config, config.pageListenerName());
+    }
+
+    static Optional<PageListener> of(BrokerConfig config, Optional<String> chosen) {
         if (chosen.isPresent()) {
             return chosen.map(name -> named(name, config))
                     .filter(listener -> !listener.protocol.usesSasl() || listener.hasLogin());

@@ -1,9 +1,7 @@
 package io.barnabas.broker.http.auth;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.security.ClientSecurity;
@@ -21,6 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class VisitorAuthenticator {
     /** The page's script sends this header with every request. Scripts of other sites cannot. */
     public static final String SESSION = "X-Barnabas-Session";
+
+    public static final String BASIC_CHALLENGE = "Basic realm=\"Barnabas\", charset=\"UTF-8\"";
 
     /** Operators may have configured the logger by this name. */
     private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.broker.web.VisitorAuthenticator");
@@ -88,53 +88,28 @@ public final class VisitorAuthenticator {
         var credentials = VisitorCredentials.of(visitor.header("Authorization"))
                 .orElseThrow(() -> new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in as a Kafka user."));
         refuseIfUnsigned(visitor, credentials);
-        for (var mechanism : likelyFirst(credentials.user())) {
-            if (credentials.suit(mechanism)
-                    && isAccepted(credentials.over(access.tls().get(), mechanism))) {
+        for (var mechanism : access.mechanismsFor(credentials)) {
+            if (isAccepted(credentials.over(access.tls().get(), mechanism))) {
                 return new VisitorSessions.Login(credentials, mechanism);
             }
         }
         if (access.mechanisms().stream().anyMatch(credentials::suit)) {
             // The broker's own line has the address of this node. Its delay limits how many lines there can be.
-            LOG.info("Failed authentication on the web UI from {}, with {}", visitor.from(), forLog(credentials));
+            LOG.info(
+                    "Failed authentication on the web UI from {}, with {}", visitor.from(), access.forLog(credentials));
         }
-        throw new ApiException(
-                ErrorCode.SASL_AUTHENTICATION_FAILED,
-                credentials.user() == null ? "The token is not accepted." : "The user or the password is wrong.");
-    }
-
-    /** A name that belongs to no user may be a password that was typed into the wrong field. */
-    private String forLog(VisitorCredentials credentials) {
-        boolean isKnown = credentials.user() == null
-                || access.mechanisms().stream()
-                        .anyMatch(mechanism -> access.hasScram().test(credentials.user(), mechanism));
-        return isKnown ? credentials.toString() : "a name that has no SCRAM password";
+        throw new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, credentials.refusal());
     }
 
     /** Such a listener is safe only because it is bound to loopback, and the page must not carry it further. */
     private void refuseIfUnsigned(HttpCall visitor, VisitorCredentials credentials) {
-        if (credentials.user() == null
-                && access.mechanisms().contains(PageListener.BY_TOKEN)
-                && !visitor.isLocal()
-                && access.believesUnsigned().getAsBoolean()) {
+        if (credentials.user() == null && !visitor.isLocal() && access.acceptsUnsignedTokens()) {
+
             throw new ApiException(
                     ErrorCode.SECURITY_DISABLED,
                     "The listener of the web UI accepts unsigned tokens, so tokens count only on the machine of the"
                             + " node. Set admin.page.listener.name to another listener.");
         }
-    }
-
-    /**
-     * Each mechanism that fails counts as a failed login. None is left out, so that the time of a refusal does not tell
-     * which users exist.
-     */
-    private List<String> likelyFirst(String user) {
-        Predicate<String> isStored =
-                mechanism -> user != null && access.hasScram().test(user, mechanism);
-        return access.mechanisms().stream()
-                .sorted(Comparator.comparingInt(
-                        mechanism -> isStored.test(mechanism) ? 0 : mechanism.equals("PLAIN") ? 1 : 2))
-                .toList();
     }
 
     private boolean isAccepted(ClientSecurity security) {

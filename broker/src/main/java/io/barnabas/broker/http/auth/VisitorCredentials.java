@@ -1,5 +1,7 @@
 package io.barnabas.broker.http.auth;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Objects;
@@ -38,13 +40,14 @@ record VisitorCredentials(String user, String secret) {
     }
 
     private static Optional<VisitorCredentials> basic(String encoded) {
-        try {
-            var parts = new String(Base64.getDecoder().decode(encoded), UTF_8).split(":", 2);
+        // A stream decodes in plain Java; see ScramMessages for why that matters before a login.
+        try (var decoded = Base64.getDecoder().wrap(new ByteArrayInputStream(encoded.getBytes(UTF_8)))) {
+            var parts = new String(decoded.readAllBytes(), UTF_8).split(":", 2);
             // With NUL, a name could add parts to the message of PLAIN.
             return parts.length == 2 && Stream.of(parts).noneMatch(part -> part.isEmpty() || part.contains("\0"))
                     ? Optional.of(new VisitorCredentials(parts[0], parts[1]))
                     : Optional.empty();
-        } catch (IllegalArgumentException notBase64) {
+        } catch (IOException notBase64) {
             return Optional.empty();
         }
     }
@@ -64,6 +67,11 @@ record VisitorCredentials(String user, String secret) {
         } catch (InvalidJwtException e) {
             return "";
         }
+    }
+
+    /** What to say if they are wrong. */
+    String refusal() {
+        return user == null ? "The token is not accepted." : "The user or the password is wrong.";
     }
 
     boolean suit(String mechanism) {

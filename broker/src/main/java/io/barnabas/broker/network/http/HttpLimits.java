@@ -20,8 +20,6 @@ public record HttpLimits(
     /** Less than this is not counted, because it is bounded by the number of connections. */
     static final int SMALL_BYTES = 32 << 10;
 
-    private static final int MAX_CONNECTIONS = 4_096;
-
     /** The limits of an admin port, where a health check must get a connection at once. */
     public static HttpLimits ofAdminPort(long heapBytes) {
         return new HttpLimits(
@@ -31,8 +29,7 @@ public record HttpLimits(
     /** The limits of a port for applications, many of which may start at the same time. */
     public static HttpLimits ofApplications(long heapBytes, int descriptors) {
         long third = heapBytes / 3;
-        long connections =
-                Math.max(ADMIN_CONNECTIONS, Math.min(third / SMALL_BYTES, Math.min(descriptors, MAX_CONNECTIONS)));
+        long connections = Math.max(ADMIN_CONNECTIONS, Math.min(third / SMALL_BYTES, descriptors));
         return new HttpLimits((int) connections, third, third, TimeUnit.SECONDS.toNanos(5), true);
     }
 

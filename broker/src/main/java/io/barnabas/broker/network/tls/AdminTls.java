@@ -21,10 +21,11 @@ import io.barnabas.broker.config.TlsMaterial;
 import io.barnabas.broker.telemetry.Telemetry;
 
 /**
- * The certificates of the admin endpoint: {@code listener.name.admin.ssl.*}, else {@code ssl.*}. They are renewed like
+ * The certificates of an HTTP endpoint: {@code listener.name.NAME.ssl.*}, else {@code ssl.*}. They are renewed like
  * those of other listeners. Any thread.
  */
 public final class AdminTls implements AutoCloseable {
+    private final String name;
     private final KeyStoreRenewal renewal;
     private final TlsThreads threads;
     private volatile TlsMaterial material;
@@ -35,8 +36,9 @@ public final class AdminTls implements AutoCloseable {
      * @param nowMs the time of day
      * @throws io.barnabas.broker.client.security.SettingsException if the settings cannot be used
      */
-    public AdminTls(BrokerConfig config, Telemetry telemetry, LongSupplier nowMs) {
-        renewal = new KeyStoreRenewal(TlsListener.ofAdmin(config), nowMs, next -> {
+    public AdminTls(String name, BrokerConfig config, Telemetry telemetry, LongSupplier nowMs) {
+        this.name = name;
+        renewal = new KeyStoreRenewal(settingsIn(config), nowMs, next -> {
             material = next;
             return "the JDK's engine";
         });
@@ -54,7 +56,11 @@ public final class AdminTls implements AutoCloseable {
 
     /** Takes changed TLS settings for new connections. */
     public void reconfigure(BrokerConfig current) {
-        renewal.reconfigure(TlsListener.ofAdmin(current));
+        renewal.reconfigure(settingsIn(current));
+    }
+
+    TlsListener settingsIn(BrokerConfig config) {
+        return TlsListener.ofHttp(name, config);
     }
 
     KeyStoreRenewal renewal() {

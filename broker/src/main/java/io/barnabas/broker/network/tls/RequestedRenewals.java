@@ -1,6 +1,7 @@
 package io.barnabas.broker.network.tls;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -25,11 +26,11 @@ public final class RequestedRenewals implements TlsChangeCheck {
     private static final Pattern OF_STORE = Pattern.compile("ssl\\.(key|keystore|truststore)\\..+");
 
     private final NodeTls listeners;
-    private final Optional<AdminTls> admin;
+    private final Collection<AdminTls> endpoints;
 
-    public RequestedRenewals(NodeTls listeners, Optional<AdminTls> admin) {
+    public RequestedRenewals(NodeTls listeners, Collection<AdminTls> endpoints) {
         this.listeners = listeners;
-        this.admin = admin;
+        this.endpoints = endpoints;
     }
 
     @Override
@@ -69,7 +70,7 @@ public final class RequestedRenewals implements TlsChangeCheck {
         for (var listener : TlsListener.allOf(config)) {
             listeners.renewalOf(listener).ifPresent(renewal -> settings.put(renewal, listener));
         }
-        admin.ifPresent(tls -> settings.put(tls.renewal(), TlsListener.ofAdmin(config)));
+        endpoints.forEach(tls -> settings.put(tls.renewal(), tls.settingsIn(config)));
         return settings;
     }
 

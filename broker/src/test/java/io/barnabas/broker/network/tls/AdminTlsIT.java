@@ -8,6 +8,7 @@ import java.util.HashMap;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
@@ -30,7 +31,8 @@ class AdminTlsIT {
         settings.putAll(TestAuthority.prefixed("listener.name.admin.", own));
         var browser = authority.trust(Format.INLINE);
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        try (var tls = new AdminTls(TlsServer.config(settings), new Telemetry(), System::currentTimeMillis)) {
+        try (var tls = new AdminTls(
+                AdminListener.NAME, TlsServer.config(settings), new Telemetry(), System::currentTimeMillis)) {
             server.setHttpsConfigurator(new HttpsConfigurator(tls.context()));
             server.start();
             int port = server.getAddress().getPort();

@@ -98,7 +98,7 @@ final class TlsServer implements AutoCloseable {
 
     /** The answer to a request for these dynamic configs, which is only to be validated. */
     Optional<String> refusalOf(Map<String, String> change) {
-        return new RequestedRenewals(tls, Optional.empty())
+        return new RequestedRenewals(tls, List.of())
                 .refusal(config.withDynamic(Map.of(), change), change.keySet(), true);
     }
 

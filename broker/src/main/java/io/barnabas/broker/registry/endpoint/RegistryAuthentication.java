@@ -1,0 +1,97 @@
+package io.barnabas.broker.registry.endpoint;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.http.HttpAuthentication;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpRefusal;
+import io.barnabas.broker.http.auth.HostNames;
+import io.barnabas.broker.http.auth.HttpUser;
+import io.barnabas.broker.http.auth.PrincipalAuthenticator;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.protocol.message.ApiKey;
+
+/** Keeps other web sites out, and gives each request its principal, the broker's authorizer and its threads. */
+final class RegistryAuthentication implements HttpAuthentication<HttpUser> {
+    /** What an authorizer plugin sees in place of a Kafka client's id. */
+    private static final String CLIENT_ID = "schema-registry";
+
+    private final BrokerConfig config;
+    private final PrincipalAuthenticator principals;
+    private final Authorizer authorizer;
+    private final RegistryThreads threads;
+    private final AtomicLong requests = new AtomicLong();
+    /** Null until a browser comes, because the machine's name may take seconds to look up. */
+    private HostNames names;
+
+    RegistryAuthentication(
+            BrokerConfig config, PrincipalAuthenticator principals, Authorizer authorizer, RegistryThreads threads) {
+        this.config = config;
+        this.principals = principals;
+        this.authorizer = authorizer;
+        this.threads = threads;
+    }
+
+    @Override
+    public CompletionStage<HttpUser> authenticate(HttpCall call) {
+        if (isOfOtherSite(call)) {
+            throw new HttpRefusal(
+                    RegistryEndpoint.error(
+                            403,
+                            "Pages of other web sites may not use the schema registry. In a browser, open it by the IP address or the host name of the broker."));
+        }
+        var from = call.from();
+        return principals.authenticate(call).thenApply(principal -> {
+            // A proxy may send the requests of several users on one connection, so each has its own.
+            var connection = new Connection(
+                    requests.incrementAndGet(),
+                    principals.listenerName(),
+                    from.getAddress(),
+                    from.getPort(),
+                    threads.quick().of(principal.text()),
+                    authorizer);
+            connection.authenticatedAs(principal);
+            return threads.userOf(new RequestContext(connection, ApiKey.ENVELOPE, (short) 0, 0, CLIENT_ID));
+        });
+    }
+
+    @Override
+    public Optional<String> principalOf(HttpUser user) {
+        return Optional.of(RegistryThreads.holderOf(user.context()));
+    }
+
+    /**
+     * After DNS rebinding, a browser sends the other site's name as Host, and no Origin with GET. Programs may use any
+     * name, such as that of a container. With TLS, the browser checks the name itself.
+     */
+    private boolean isOfOtherSite(HttpCall call) {
+        // Node's fetch sends Accept-Language too. Browsers send both of these headers or neither, whatever a script
+        // does.
+        boolean isNode = call.header("Sec-Fetch-Mode") != null && call.header("Sec-Fetch-Site") == null;
+        var origin = call.header("Origin");
+        var host = call.header("Host");
+        if (origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host)) {
+            return true;
+        }
+        boolean isBrowser = origin != null || (HostNames.isOfBrowser(call) && !isNode);
+        return isBrowser && call.tls().isEmpty() && !names().include(host);
+    }
+
+    private synchronized HostNames names() {
+        if (names == null) {
+            names = new HostNames(Stream.concat(
+                            config.advertisedListeners().stream().map(Listener::host),
+                            config.schemaRegistryListeners().stream()
+                                    .map(listener -> listener.address().host()))
+                    .toList());
+        }
+        return names;
+    }
+}

@@ -1,0 +1,2 @@
+/** The ports of the schema registry: who may connect, and each principal's share. See decisions/0070. */
+package io.barnabas.broker.registry.endpoint;
