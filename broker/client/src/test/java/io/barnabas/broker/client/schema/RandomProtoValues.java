@@ -43,7 +43,7 @@ record RandomProtoValues(Random random, List<Descriptor> types) {
             }
             default ->
                 fields.stream()
-                        .filter(field -> random.nextInt(MAX_DEPTH + 1) > depth)
+                        .filter(field -> field.isRequired() || random.nextInt(MAX_DEPTH + 1) > depth)
                         .forEach(field -> set(message, field, depth));
         }
         return message.build();

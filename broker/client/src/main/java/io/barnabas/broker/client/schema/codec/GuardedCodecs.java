@@ -51,7 +51,7 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
             case AVRO -> new ParsedAvroSchema(source, isNew);
             case JSON -> new ParsedJsonSchema(source, isNew);
 
-            case PROTOBUF -> throw new SchemaException("The registry does not support Protobuf.");
+            case PROTOBUF -> ParsedProtobufSchema.parse(source, isNew);
         }));
     }
 

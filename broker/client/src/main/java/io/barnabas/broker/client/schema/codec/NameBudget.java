@@ -54,7 +54,11 @@ final class NameBudget {
     }
 
     void addProtobuf(FileDescriptorProtoOrBuilder file) {
-        add(file.getPackage().length(), 1);
+        add(file.getPackage().length(), 1 + file.getExtensionCount());
+        for (var service : file.getServiceList()) {
+            // A method has a name and two types.
+            add(file.getPackage().length() + 1 + service.getName().length(), 1 + 3 * service.getMethodCount());
+        }
         addTypes(file.getPackage().length(), file.getMessageTypeList(), file.getEnumTypeList());
     }
 

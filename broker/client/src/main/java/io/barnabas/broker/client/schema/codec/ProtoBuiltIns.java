@@ -36,7 +36,21 @@ final class ProtoBuiltIns {
 
     private static final Pattern GOOGLE_TYPE = Pattern.compile("google/type/\\w+\\.proto");
 
+    private static final String CONFLUENT_OPTIONS = """
+            syntax = 'proto3'; package confluent;
+            message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; }
+            extend google.protobuf.FileOptions { Meta file_meta = 1088; }
+            extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
+            extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
+            extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
+            extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }""";
+
     private ProtoBuiltIns() {}
+
+    /** Whether Confluent's clients send no reference for the file. They may know more such files than we do. */
+    static boolean comesWithClients(String name) {
+        return name.startsWith("google/protobuf/") || name.startsWith("google/type/") || name.startsWith("confluent/");
+    }
 
     static Optional<FileDescriptorProto.Builder> find(String name) throws IOException {
         return switch (name) {
@@ -44,9 +58,10 @@ final class ProtoBuiltIns {
             case "google/protobuf/source_context.proto" -> copyOf(SourceContextProto.getDescriptor());
             case "google/protobuf/type.proto" -> copyOf(TypeProto.getDescriptor());
             case "confluent/type/decimal.proto", "confluent/types/decimal.proto" ->
-                ofConfluent(name, "message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
+                ofConfluent("message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
             case "confluent/type/variant.proto" ->
-                ofConfluent(name, "message Variant { bytes metadata = 1; bytes value = 2; }");
+                ofConfluent("message Variant { bytes metadata = 1; bytes value = 2; }");
+            case "confluent/meta.proto" -> Optional.of(ProtoParser.parse(CONFLUENT_OPTIONS));
             default -> GOOGLE_TYPE.matcher(name).matches() ? ofResource(name) : Optional.empty();
         };
     }
@@ -55,16 +70,14 @@ final class ProtoBuiltIns {
         return Optional.of(file.toProto().toBuilder());
     }
 
-    private static Optional<FileDescriptorProto.Builder> ofConfluent(String name, String message) {
-        return Optional.of(ProtoDeclarations.parse(name, "syntax = 'proto3'; package confluent.type; " + message));
+    private static Optional<FileDescriptorProto.Builder> ofConfluent(String message) throws IOException {
+        return Optional.of(ProtoParser.parse("syntax = 'proto3'; package confluent.type; " + message));
     }
 
     /** The build unpacks these files beside this class. */
     private static Optional<FileDescriptorProto.Builder> ofResource(String name) throws IOException {
         try (var in = ProtoBuiltIns.class.getResourceAsStream(name)) {
-            return in == null
-                    ? Optional.empty()
-                    : Optional.of(ProtoDeclarations.parse(name, new String(in.readAllBytes(), UTF_8)));
+            return in == null ? Optional.empty() : Optional.of(ProtoParser.parse(new String(in.readAllBytes(), UTF_8)));
         }
     }
 }

@@ -1,161 +1,118 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.squareup.wire.schema.Field;
-import com.squareup.wire.schema.Location;
-import com.squareup.wire.schema.internal.parser.EnumElement;
-import com.squareup.wire.schema.internal.parser.FieldElement;
-import com.squareup.wire.schema.internal.parser.GroupElement;
-import com.squareup.wire.schema.internal.parser.MessageElement;
-import com.squareup.wire.schema.internal.parser.ProtoParser;
-import com.squareup.wire.schema.internal.parser.TypeElement;
+import com.google.protobuf.DescriptorProtos.MessageOptions;
+import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.DescriptorProtos.UninterpretedOption;
+import com.google.protobuf.DescriptorProtos.UninterpretedOption.NamePart;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 
-/** Turns the text of a Protobuf file, which Wire parses, into a descriptor whose types are not yet resolved. */
+/** What the declarations of a Protobuf file have in common, although their classes share no interface. */
 final class ProtoDeclarations {
-    private static final Pattern MAP = Pattern.compile("map<\\s*(\\S+?)\\s*,\\s*(\\S+?)\\s*>");
-    private static final Pattern SCALAR = Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
+    /** The end of a range that reaches {@code max}. A message's ranges exclude their end, an enum's include it. */
+    static final int END_OF_FIELD_NUMBERS = 1 << 29;
 
-    private static final int NO_ONEOF = -1;
+    private static final int UNINTERPRETED = MessageOptions.UNINTERPRETED_OPTION_FIELD_NUMBER;
 
-    private final boolean isProto3;
+    private ProtoDeclarations() {}
 
-    private ProtoDeclarations(boolean isProto3) {
-        this.isProto3 = isProto3;
+    /** Visits the file and all within it, outer ones first, each with the full name of what encloses it. */
+    static void forEach(FileDescriptorProto.Builder file, BiConsumer<String, Message.Builder> visitor) {
+        visit(file.getPackage(), List.of(file), visitor);
     }
 
-    static FileDescriptorProto.Builder parse(String name, String source) {
-        var text = ProtoText.forParser(source.replaceAll("\r\n?", "\n"));
-        var edition = ProtoText.editionAsProto3(text);
-        var parsed = ProtoParser.Companion.parse(Location.Companion.get(name), edition.orElse(text));
-        var file = FileDescriptorProto.newBuilder()
-                .setPackage(Objects.toString(parsed.getPackageName(), ""))
-                .setSyntax(edition.isPresent() ? ProtoEditions.SYNTAX : Objects.toString(parsed.getSyntax(), "proto2"))
-                .addAllDependency(parsed.getImports())
-                .addAllDependency(parsed.getPublicImports())
-                .addAllDependency(parsed.getWeakImports());
-        ProtoOptions.set(file, parsed.getOptions());
-        new ProtoDeclarations(file.getSyntax().equals("proto3"))
-                .addTypes(parsed.getTypes(), file::addMessageType, file::addEnumType);
-        return file;
+    private static void visit(
+            String scope, List<? extends Message.Builder> declarations, BiConsumer<String, Message.Builder> visitor) {
+        for (var declaration : declarations) {
+            visitor.accept(scope, declaration);
+            if (declaration instanceof FileDescriptorProto.Builder file) {
+                visit(scope, file.getMessageTypeBuilderList(), visitor);
+                visit(scope, file.getEnumTypeBuilderList(), visitor);
+                visit(scope, file.getExtensionBuilderList(), visitor);
+                visit(scope, file.getServiceBuilderList(), visitor);
+            } else if (declaration instanceof DescriptorProto.Builder message) {
+                var inner = fullName(scope, message.getName());
+                visit(inner, message.getFieldBuilderList(), visitor);
+                visit(inner, message.getOneofDeclBuilderList(), visitor);
+                visit(inner, message.getNestedTypeBuilderList(), visitor);
+                visit(inner, message.getEnumTypeBuilderList(), visitor);
+                visit(inner, message.getExtensionBuilderList(), visitor);
+                visit(scope, message.getExtensionRangeBuilderList(), visitor);
+            } else if (declaration instanceof EnumDescriptorProto.Builder type) {
+                visit(scope, type.getValueBuilderList(), visitor);
+            } else if (declaration instanceof ServiceDescriptorProto.Builder service) {
+                visit(scope, service.getMethodBuilderList(), visitor);
+            }
+        }
     }
 
-    private void addTypes(
-            List<TypeElement> types, Consumer<DescriptorProto> messages, Consumer<EnumDescriptorProto> enums) {
-        for (var type : types) {
-            if (type instanceof MessageElement message) {
-                messages.accept(message(message));
-            } else if (type instanceof EnumElement constants) {
-                var built = EnumDescriptorProto.newBuilder().setName(type.getName());
-                ProtoOptions.set(built, type.getOptions());
-                for (var each : constants.getConstants()) {
-                    ProtoOptions.set(
-                            built.addValueBuilder().setName(each.getName()).setNumber(each.getTag()),
-                            each.getOptions());
+    static String fullName(String scope, String name) {
+        return scope.isEmpty() ? name : scope + "." + name;
+    }
+
+    static String simpleName(String fullName) {
+        return fullName.substring(fullName.lastIndexOf('.') + 1);
+    }
+
+    /** Replaces the options of each declaration that has some. The function also gets the scope. */
+    static void replaceOptions(FileDescriptorProto.Builder file, BiFunction<String, Message, Message> replacement) {
+        forEach(file, (scope, declaration) -> {
+            var field = optionsField(declaration);
+            if (declaration.hasField(field)) {
+                var options = replacement.apply(scope, (Message) declaration.getField(field));
+                declaration.clearField(field);
+                if (options.getSerializedSize() > 0) {
+                    declaration.setField(field, options);
                 }
-                enums.accept(built.build());
             }
-        }
+        });
     }
 
-    private DescriptorProto message(MessageElement parsed) {
-        var message = DescriptorProto.newBuilder().setName(parsed.getName());
-        ProtoOptions.set(message, parsed.getOptions());
-        // A path counts these, so they come before the types that maps and groups imply.
-        addTypes(parsed.getNestedTypes(), message::addNestedType, message::addEnumType);
-        parsed.getGroups().forEach(group -> addGroup(message, group));
-        // The real oneofs must come before those that stand for optional fields.
-        for (var oneOf : parsed.getOneOfs()) {
-            oneOf.getGroups().forEach(group -> addGroup(message, group).setOneofIndex(message.getOneofDeclCount()));
-            message.addOneofDeclBuilder().setName(oneOf.getName());
-        }
-        for (var field : fieldsInOrder(parsed)) {
-            var added = addField(message, field.element);
-            if (field.oneOf != NO_ONEOF) {
-                added.setOneofIndex(field.oneOf);
-            } else if (isProto3 && field.element.getLabel() == Field.Label.OPTIONAL) {
-                givePresence(message, added);
-            }
-        }
-        return message.build();
+    static void addOption(Message.Builder declaration, UninterpretedOption option) {
+        var options = declaration.getFieldBuilder(optionsField(declaration));
+        options.addRepeatedField(options.getDescriptorForType().findFieldByNumber(UNINTERPRETED), option);
     }
 
-    /** In a descriptor of proto3, a field with presence is alone in a oneof. */
-    static void givePresence(DescriptorProto.Builder message, FieldDescriptorProto.Builder field) {
-        field.setProto3Optional(true).setOneofIndex(message.getOneofDeclCount());
-        message.addOneofDeclBuilder().setName("optional_of_" + field.getName());
+    static List<UninterpretedOption> uninterpreted(Message options) {
+        return ((List<?>) options.getField(options.getDescriptorForType().findFieldByNumber(UNINTERPRETED)))
+                .stream().map(UninterpretedOption.class::cast).toList();
     }
 
-    private record DeclaredField(FieldElement element, int oneOf) {}
-
-    /** In the order of the text. Wire lists the fields of oneofs apart from the others. */
-    private static List<DeclaredField> fieldsInOrder(MessageElement message) {
-        var fields = new ArrayList<DeclaredField>();
-        message.getFields().forEach(field -> fields.add(new DeclaredField(field, NO_ONEOF)));
-        for (int i = 0; i < message.getOneOfs().size(); i++) {
-            for (var field : message.getOneOfs().get(i).getFields()) {
-                fields.add(new DeclaredField(field, i));
-            }
-        }
-        fields.sort(Comparator.comparing(
-                field -> field.element.getLocation(),
-                Comparator.comparingInt(Location::getLine).thenComparingInt(Location::getColumn)));
-        return fields;
+    static Message withUninterpreted(Message options, List<UninterpretedOption> list) {
+        return options.toBuilder()
+                .setField(options.getDescriptorForType().findFieldByNumber(UNINTERPRETED), list)
+                .buildPartial();
     }
 
-    private static FieldDescriptorProto.Builder addGroup(DescriptorProto.Builder message, GroupElement group) {
-        var type = message.addNestedTypeBuilder().setName(group.getName());
-        group.getFields().forEach(field -> addField(type, field));
-        return addField(message, group.getName().toLowerCase(Locale.ROOT), group.getTag(), group.getName())
-                .setType(FieldDescriptorProto.Type.TYPE_GROUP)
-                .setLabel(label(group.getLabel()));
+    static NamePart namePart(String name, boolean isExtension) {
+        return NamePart.newBuilder()
+                .setNamePart(name)
+                .setIsExtension(isExtension)
+                .build();
     }
 
-    private static FieldDescriptorProto.Label label(Field.Label label) {
-        if (label == Field.Label.REPEATED) {
-            return FieldDescriptorProto.Label.LABEL_REPEATED;
-        }
-        return label == Field.Label.REQUIRED
-                ? FieldDescriptorProto.Label.LABEL_REQUIRED
-                : FieldDescriptorProto.Label.LABEL_OPTIONAL;
+    static UninterpretedOption option(List<NamePart> name, String value) {
+        return UninterpretedOption.newBuilder()
+                .addAllName(name)
+                .setAggregateValue(value)
+                .build();
     }
 
-    private static FieldDescriptorProto.Builder addField(DescriptorProto.Builder message, FieldElement parsed) {
-        var field = addField(message, parsed.getName(), parsed.getTag(), parsed.getType())
-                .setLabel(label(parsed.getLabel()));
-        var map = MAP.matcher(parsed.getType());
-        if (map.matches()) {
-            var entry = message.addNestedTypeBuilder().setName("EntryOf" + parsed.getTag());
-            entry.getOptionsBuilder().setMapEntry(true);
-            addField(entry, "key", 1, map.group(1));
-            addField(entry, "value", 2, map.group(2));
-            field.setTypeName(entry.getName()).setLabel(FieldDescriptorProto.Label.LABEL_REPEATED);
-        }
-        if (parsed.getJsonName() != null) {
-            field.setJsonName(parsed.getJsonName());
-        }
-        ProtoOptions.set(field, parsed.getOptions());
-        return field;
+    static String nameOf(UninterpretedOption option) {
+        return option.getNameList().stream()
+                .map(part -> part.getIsExtension() ? "(" + part.getNamePart() + ")" : part.getNamePart())
+                .collect(Collectors.joining("."));
     }
 
-    private static FieldDescriptorProto.Builder addField(
-            DescriptorProto.Builder message, String name, int number, String type) {
-        var field = message.addFieldBuilder()
-                .setName(name)
-                .setNumber(number)
-                .setLabel(FieldDescriptorProto.Label.LABEL_OPTIONAL);
-        return SCALAR.matcher(type).matches()
-                ? field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)))
-                : field.setTypeName(type);
+    private static FieldDescriptor optionsField(Message.Builder declaration) {
+        return declaration.getDescriptorForType().findFieldByName("options");
     }
 }

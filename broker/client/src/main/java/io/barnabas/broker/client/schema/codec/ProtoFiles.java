@@ -3,6 +3,7 @@ package io.barnabas.broker.client.schema.codec;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,14 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.barnabas.broker.client.schema.SchemaException;
 import io.barnabas.broker.client.schema.SchemaSource;
@@ -27,6 +31,7 @@ final class ProtoFiles {
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++={0,2}");
     private static final String MAIN = "schema";
     private static final int MAX_NAMED_IMPORTS = 10;
+    private static final int MAX_IMPORTS = 1_000;
 
     /** A field keeps it, because a logger that is collected forgets its filter. */
     private static final Logger LIBRARY_LOG = Logger.getLogger(Descriptors.class.getName());
@@ -39,29 +44,86 @@ final class ProtoFiles {
     private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
     private final Set<String> missing = new LinkedHashSet<>();
     private final NameBudget names = new NameBudget();
+    private final ProtoSymbols symbols = new ProtoSymbols();
+    private final ProtoOptions standardOptions = new ProtoOptions(symbols, List.of());
+    private final boolean isForRegistry;
 
-    private ProtoFiles() {
-        ProtoBuiltIns.ALWAYS.forEach(file -> files.put(file.getName(), file));
+    /** A schema with all that it declares, also what does not concern the data. */
+    record WholeFile(ProtoSchema linked, FileDescriptorProto declared, ProtoOptions options) {}
+
+    private ProtoFiles(SchemaSource source, boolean isForRegistry) throws IOException {
+        this.isForRegistry = isForRegistry;
+        for (var file : ProtoBuiltIns.ALWAYS) {
+            files.put(file.getName(), file);
+            symbols.define(file.toProto());
+        }
+        for (var reference : source.references().entrySet()) {
+            if (!files.containsKey(reference.getKey())) {
+                add(reference.getKey(), readImport(reference.getKey(), reference.getValue()));
+            }
+        }
     }
 
     /** The text of the source may also be a set of descriptors, whose last file is the schema. */
     static ProtoSchema of(SchemaSource source) throws IOException {
-        return new ProtoFiles().link(source);
+        return new ProtoFiles(source, false).forData(source.text());
     }
 
-    private ProtoSchema link(SchemaSource source) throws IOException {
-        for (var reference : source.references().entrySet()) {
-            if (!files.containsKey(reference.getKey())) {
-                add(reference.getKey(), read(reference.getKey(), reference.getValue()));
-            }
+    static WholeFile forRegistry(SchemaSource source, boolean isNew) throws IOException {
+        if (!descriptorSet(source.text()).isEmpty()) {
+            throw new IOException("it is a set of descriptors. Register each file, with references to its imports");
         }
-        var set = descriptorSet(source.text());
+        return new ProtoFiles(source, true).whole(source.text(), isNew);
+    }
+
+    static boolean isDescriptor(String text) {
+        return BASE64.matcher(text.strip()).matches();
+    }
+
+    private ProtoSchema forData(String text) throws IOException {
+        var set = descriptorSet(text);
         for (int i = 0; i < set.size() - 1; i++) {
             if (!files.containsKey(set.get(i).getName())) {
-                add(set.get(i).getName(), ofDescriptor(set.get(i)));
+                add(set.get(i).getName(), set.get(i).toBuilder());
             }
         }
-        var main = add(MAIN, set.isEmpty() ? read(MAIN, source.text()) : ofDescriptor(set.get(set.size() - 1)));
+        var file = set.isEmpty() ? read(text) : set.get(set.size() - 1).toBuilder();
+        boolean isText = !isDescriptor(text);
+        resolve(file);
+        ProtoDeclarations.forEach(file, (scope, declaration) -> {
+            if (declaration instanceof DescriptorProto.Builder message) {
+                putUncountedLast(message, isText);
+            }
+        });
+        return schemaOf(link(MAIN, file, false));
+    }
+
+    private WholeFile whole(String text, boolean isNew) throws IOException {
+        var file = read(text);
+        resolve(file);
+        if (isNew) {
+            ProtoDeclarations.forEach(
+                    file, new ProtoValidity(symbols, missing, file.getSyntax().equals("proto3"))::check);
+            requireImports(file);
+        }
+        var linked = schemaOf(link(MAIN, file.clone(), isNew));
+        var options = new ProtoOptions(symbols, files.values());
+        options.interpret(file);
+        return new WholeFile(linked, file.build(), options);
+    }
+
+    /** A client cannot load a descriptor without its imports, even if it uses nothing from them. */
+    private void requireImports(FileDescriptorProto.Builder file) throws IOException {
+        var weak = new HashSet<>(file.getWeakDependencyList());
+        for (int i = 0; i < file.getDependencyCount(); i++) {
+            var name = file.getDependency(i);
+            if (!files.containsKey(name) && !weak.contains(i) && !ProtoBuiltIns.comesWithClients(name)) {
+                throw new IOException("it imports " + name + ", but has no reference with that name");
+            }
+        }
+    }
+
+    private ProtoSchema schemaOf(FileDescriptor main) {
         var messages = new LinkedHashMap<String, Descriptor>();
         files.values().stream()
                 .flatMap(file -> ProtoSchema.withNested(file.getMessageTypes()))
@@ -71,11 +133,18 @@ final class ProtoFiles {
 
     /** Empty for text and for a single descriptor. A set has only field 1, which in a descriptor is just the name. */
     private static List<FileDescriptorProto> descriptorSet(String text) throws IOException {
-        if (!BASE64.matcher(text).matches()) {
+        if (!isDescriptor(text)) {
             return List.of();
         }
-        byte[] bytes = Base64.getDecoder().decode(text);
-        if (!UnknownFieldSet.parseFrom(bytes).asMap().keySet().equals(Set.of(FileDescriptorSet.FILE_FIELD_NUMBER))) {
+        byte[] bytes;
+        Set<Integer> fields;
+        try {
+            bytes = Base64.getDecoder().decode(text.strip());
+            fields = UnknownFieldSet.parseFrom(bytes).asMap().keySet();
+        } catch (IllegalArgumentException | IOException e) {
+            throw new IOException("it is neither .proto text nor a descriptor in Base64", e);
+        }
+        if (!fields.equals(Set.of(FileDescriptorSet.FILE_FIELD_NUMBER))) {
             return List.of();
         }
         var set = FileDescriptorSet.parseFrom(bytes).getFileList();
@@ -85,48 +154,93 @@ final class ProtoFiles {
         return set;
     }
 
-    private static FileDescriptorProto.Builder read(String name, String text) throws IOException {
-        return BASE64.matcher(text).matches()
-                ? ofDescriptor(FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text)))
-                : ProtoDeclarations.parse(name, text);
+    private static FileDescriptorProto.Builder read(String text) throws IOException {
+        return isDescriptor(text)
+                ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text.strip())).toBuilder()
+                : ProtoParser.parse(text);
     }
 
-    private static FileDescriptorProto.Builder ofDescriptor(FileDescriptorProto file) {
-        return file.toBuilder()
-                .clearSourceCodeInfo()
-                .clearMessageType()
-                .addAllMessageType(withEntriesLast(file.getMessageTypeList()));
+    private static FileDescriptorProto.Builder readImport(String name, String text) throws IOException {
+        try {
+            return read(text);
+        } catch (IllegalArgumentException | IOException e) {
+            throw new IOException("the import " + name + ": " + e.getMessage(), e);
+        }
     }
 
-    /** A path counts the entry of a map only if a text declares it as a message. */
-    private static List<DescriptorProto> withEntriesLast(List<DescriptorProto> messages) {
-        return messages.stream()
-                .sorted(Comparator.comparing(message -> message.getOptions().getMapEntry()))
-                .map(message -> message.toBuilder()
-                        .clearExtension()
-                        .clearNestedType()
-                        .addAllNestedType(withEntriesLast(message.getNestedTypeList()))
-                        .build())
+    /** A path counts the entry of a map only if a text declares it as a message, and a group only in a descriptor. */
+    private static void putUncountedLast(DescriptorProto.Builder message, boolean isText) {
+        var groups = message.getFieldList().stream()
+                .filter(field -> isText && field.getType() == FieldDescriptorProto.Type.TYPE_GROUP)
+                .map(field -> ProtoDeclarations.simpleName(field.getTypeName()))
+                .collect(Collectors.toSet());
+        var nested = message.getNestedTypeList().stream()
+                .sorted(Comparator.<DescriptorProto, Boolean>comparing(ProtoMaps::isImplied)
+                        .thenComparing(type -> groups.contains(type.getName())))
                 .toList();
+        message.clearNestedType().addAllNestedType(nested);
     }
 
-    private FileDescriptor add(String name, FileDescriptorProto.Builder file) throws IOException {
+    private void add(String name, FileDescriptorProto.Builder file) throws IOException {
+        resolve(file);
+        link(name, file, false);
+    }
+
+    /** Resolves the built-in imports, the names of types, and Protobuf's own options. */
+    private void resolve(FileDescriptorProto.Builder file) throws IOException {
+        if (file.getDependencyCount() > MAX_IMPORTS) {
+            throw new IOException("a file has more than " + MAX_IMPORTS + " imports");
+        }
         for (var imported : file.getDependencyList()) {
             if (!files.containsKey(imported)) {
                 addBuiltIn(imported);
             }
         }
+        names.addProtobuf(file);
+        symbols.define(file);
+        symbols.qualify(file);
+        standardOptions.interpret(file);
+    }
+
+    /** Leaves out what neither data nor options need, so that a fault in it does no harm. */
+    private void reduce(Message.Builder declaration) {
+        if (declaration instanceof FileDescriptorProto.Builder file) {
+            var extensions = usable(file.getExtensionList());
+            file.clearService().clearExtension().addAllExtension(extensions);
+        } else if (declaration instanceof DescriptorProto.Builder message) {
+            var extensions = usable(message.getExtensionList());
+            message.clearExtension().addAllExtension(extensions);
+        } else if (declaration instanceof FieldDescriptorProto.Builder field) {
+            field.clearDefaultValue();
+            if (field.hasTypeName() && !field.getTypeName().startsWith(".")) {
+                // The library would search for a missing type in each scope of each file.
+                field.setTypeName("." + field.getTypeName());
+            }
+        }
+    }
+
+    private List<FieldDescriptorProto> usable(List<FieldDescriptorProto> extensions) {
+        return extensions.stream()
+                .filter(field -> isForRegistry
+                        && !symbols.lacksType(field.getExtendee())
+                        && !symbols.lacksType(field.getTypeName()))
+                .toList();
+    }
+
+    private FileDescriptor link(String name, FileDescriptorProto.Builder file, boolean validatesAll)
+            throws IOException {
+        if (!validatesAll) {
+            ProtoDeclarations.forEach(file, (scope, declaration) -> reduce(declaration));
+        }
         // Some clients refer to a type without importing its file, so each file sees all earlier ones.
         file.setName(name)
+                .clearSourceCodeInfo()
                 .clearDependency()
                 .clearPublicDependency()
                 .clearWeakDependency()
-                .addAllDependency(files.keySet())
-                .clearExtension()
-                .clearService();
+                .addAllDependency(files.keySet());
         // Otherwise proto2 replaces what is not UTF-8 without a word.
         file.getOptionsBuilder().setJavaStringCheckUtf8(true);
-        names.addProtobuf(file);
         var built = build(file.build());
         requireValidMaps(built.getMessageTypes());
         if (file.getSyntax().equals(ProtoEditions.SYNTAX)) {

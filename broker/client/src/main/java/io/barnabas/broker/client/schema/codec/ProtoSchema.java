@@ -23,6 +23,12 @@ record ProtoSchema(FileDescriptor file, Map<String, Descriptor> messages, Set<St
                 .flatMap(message -> Stream.concat(Stream.of(message), withNested(message.getNestedTypes())));
     }
 
+    static Stream<FieldDescriptor> extensions(FileDescriptor file) {
+        return Stream.concat(
+                file.getExtensions().stream(),
+                withNested(file.getMessageTypes()).flatMap(message -> message.getExtensions().stream()));
+    }
+
     static boolean hasMissingType(FieldDescriptor field) {
         return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                 && field.getMessageType().getFile().getName().endsWith(".placeholder.proto");
