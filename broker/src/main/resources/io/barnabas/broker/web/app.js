@@ -5,6 +5,7 @@ import {group, groupList} from './groups.js';
 import {loginForm, visitor} from './login.js';
 import {overview} from './overview.js';
 import {place} from './place.js';
+import {subject, subjectList} from './schemas.js';
 import {forget, session} from './session.js';
 import {topic, topicList} from './topics.js';
 import {measure, recall} from './traffic.js';
@@ -13,7 +14,7 @@ import {measure, recall} from './traffic.js';
  * The views. Each has a title, an element, and refresh(), which is called every few seconds. If a view has measured(),
  * it is called after each measurement of the traffic.
  */
-const VIEWS = {topics: [topicList, topic], groups: [groupList, group], brokers: [brokerList, broker], access: [access]};
+const VIEWS = {topics: [topicList, topic], groups: [groupList, group], schemas: [subjectList, subject], brokers: [brokerList, broker], access: [access]};
 
 const MEASURE_MS = 2_000;
 /** The first measurements have shorter intervals, so that the charts soon show lines. */

@@ -128,7 +128,7 @@ function section(title, field, download, search) {
         element('span.forms', {role: 'group', 'aria-label': `Show the ${name} as`}, buttons),
         copyButton(name, field, download, () => buttons[0].ariaPressed === 'true' ? field.schema?.decoded : null),
         element('a.button', {href: download, download: true, click: saveInSession, 'aria-label': `Download the ${name}`}, 'Download'))),
-    field.schema && (field.schema.problem || !field.schema.decoded) ? element('p.cut', {}, field.schema.problem ?? 'To decode it, set schema.registry.url.') : null,
+    field.schema && (field.schema.problem || !field.schema.decoded) ? element('p.cut', {}, field.schema.problem ?? 'To decode it, set schema.registry.url, or schema.registry.listeners for the built-in registry.') : null,
     shown, note);
 }
 

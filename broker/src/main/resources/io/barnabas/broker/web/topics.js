@@ -4,6 +4,7 @@ import {atLeast, byteRate, bytes, count, counted, rate} from './format.js';
 import {readOnlyTopics} from './migration.js';
 import {link, place, remember} from './place.js';
 import {RecordList} from './record-list.js';
+import {subjectTable} from './schemas.js';
 import {ask} from './server.js';
 import {settings} from './settings.js';
 import {Table} from './table.js';
@@ -66,9 +67,9 @@ function known(topic, key) {
   return rates ? rates.get(topic.name)?.[key] ?? 0 : null;
 }
 
-const TABS = {records: 'Records', partitions: 'Partitions', groups: 'Groups', settings: 'Settings'};
+const TABS = {records: 'Records', partitions: 'Partitions', groups: 'Groups', schemas: 'Schemas', settings: 'Settings'};
 
-/** One topic with its records, partitions, groups and settings. */
+/** One topic with its records, partitions, groups, schemas and settings. */
 export function topic(name) {
   const tab = TABS[place().parameters.tab] ? place().parameters.tab : 'records';
   const facts = element('p.facts');
@@ -77,6 +78,7 @@ export function topic(name) {
     records: () => new RecordList(name),
     partitions: () => partitionTable(),
     groups: () => groupTable(name),
+    schemas: () => subjectTable(name),
     settings: () => settings('topic', name),
   };
   const part = parts[tab]();
