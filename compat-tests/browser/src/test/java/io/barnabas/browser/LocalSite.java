@@ -1,6 +1,9 @@
 package io.barnabas.browser;
 
+import java.net.URI;
+import java.util.Optional;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -14,11 +17,12 @@ import com.sun.net.httpserver.HttpServer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** A web server on the loopback address, which stands in for a schema registry or for another site. */
+/** A web server on the loopback address, which stands in for another site, or adds faults to a schema registry. */
 final class LocalSite implements AutoCloseable {
     private final Map<String, Supplier<Reply>> replies = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
+private volatile Optional<String> origin = Optional.empty();
 
     record Reply(int status, String type, String body) {}
 
@@ -37,12 +41,25 @@ final class LocalSite implements AutoCloseable {
         replies.put(path, reply);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    /** Lets another server answer the GET requests for all other paths. */
+void forwardTo(String url) {
+origin = Optional.of(url);
+}
+
+private Reply forward(URI target) throws IOException {
+if (origin.isEmpty()) {
+return new Reply(404, "text/plain", "Not found");
+}
+var http = (HttpURLConnection) URI.create(origin.get() + target).toURL().openConnection();
+try (var body = http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
+return new Reply(http.getResponseCode(), http.getContentType(), new String(body.readAllBytes(), UTF_8));
+}
+}
+
+private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            var reply = replies.getOrDefault(
-                            exchange.getRequestURI().getPath(),
-                            () -> new Reply(404, "application/json", "{\"error_code\":40401}"))
-                    .get();
+            var own = replies.get(exchange.getRequestURI().getPath());
+var reply = own == null ? forward(exchange.getRequestURI()) : own.get();
             byte[] body = reply.body().getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", reply.type());
             exchange.sendResponseHeaders(reply.status(), body.length);

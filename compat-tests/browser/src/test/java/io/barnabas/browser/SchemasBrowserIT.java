@@ -22,7 +22,7 @@ import org.openqa.selenium.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** Reads, searches and writes records whose schemas are in a registry. */
+/** Reads, searches and writes records whose schemas are in the registry at schema.registry.url, to which a proxy adds faults. */
 @Tag("long")
 @Tag("suite-browser")
 class SchemasBrowserIT {
@@ -48,10 +48,13 @@ class SchemasBrowserIT {
     @BeforeAll
     static void start() throws Exception {
         registry = new LocalSite();
-        register(1, "AVRO", ORDER);
-        register(2, "PROTOBUF", "syntax = \"proto3\"; message Order { int64 id = 1; string city = 2; }");
-        register(3, "JSON", "{\"type\": \"object\"}");
-        cluster = Cluster.start(home.resolve("cluster"), 1);
+        cluster = Cluster.start(home.resolve("cluster"), 1, "--schema-registry");
+registry.forwardTo(cluster.registryUrl());
+cluster.register("written-value", "AVRO", ORDER);
+cluster.register("guarded-value", "AVRO", ORDER);
+        cluster.register("second", "PROTOBUF", "syntax = \"proto3\"; message Order { int64 id = 1; string city = 2; }");
+        cluster.register("third", "JSON", "{\"type\": \"object\"}");
+        
         cluster.restartWith("admin.page.actions=local", "schema.registry.url=" + registry.url());
         browser = Browser.start();
     }
@@ -82,7 +85,7 @@ class SchemasBrowserIT {
         return json(200, Map.of("id", id, "schemaType", type, "schema", text));
     }
 
-    private static void register(int id, String type, String text) {
+    private static void serveInvalid(int id, String type, String text) {
         registry.serve("/schemas/ids/" + id, () -> schema(id, type, text));
     }
 
@@ -146,7 +149,7 @@ class SchemasBrowserIT {
 
     @Test
     void aRecordIsWrittenWithTheSchemaOfItsSubject() throws Exception {
-        registry.serve("/subjects/written-value/versions/latest", () -> schema(1, "AVRO", ORDER));
+        
         writeAndOpen("written", framed(1, "0200"));
         browser.awaitTexts(LABELS, List.of("Avro schema 1"));
         browser.click("Write a record");
@@ -173,7 +176,7 @@ class SchemasBrowserIT {
 
     @Test
     void textGetsIntoATopicWithASubjectOnlyAfterAWarning() throws Exception {
-        registry.serve("/subjects/guarded-value/versions/latest", () -> schema(1, "AVRO", ORDER));
+        
         writeAndOpen("guarded", framed(1, AVRO_ORDER));
         browser.awaitTexts(VALUES, List.of(JSON_ORDER));
         browser.click("Write a record");
@@ -244,9 +247,9 @@ class SchemasBrowserIT {
 
     @Test
     void markupStaysText() throws Exception {
-        register(5, "AVRO", ORDER.replace("city", MARKUP));
-        register(6, "AVRO", "{\"type\": \"enum\", \"name\": \"Kind\", \"symbols\": [\"" + MARKUP + "\"]}");
-        register(7, "AVRO", ORDER.replace("long", MARKUP));
+        serveInvalid(5, "AVRO", ORDER.replace("city", MARKUP));
+        serveInvalid(6, "AVRO", "{\"type\": \"enum\", \"name\": \"Kind\", \"symbols\": [\"" + MARKUP + "\"]}");
+        serveInvalid(7, "AVRO", ORDER.replace("long", MARKUP));
         registry.serve("/schemas/ids/8", () -> json(500, Map.of("error_code", 50_001, "message", MARKUP)));
         writeAndOpen(
                 "markup",

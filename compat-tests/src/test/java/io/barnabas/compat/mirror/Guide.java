@@ -1,5 +1,6 @@
 package io.barnabas.compat.mirror;
 
+import io.barnabas.broker.tool.process.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,6 +111,17 @@ public final class Guide implements AutoCloseable {
         assertEquals(blocks.size(), current + 1, "blocks that have run");
         Side.await("the shell ends", () -> !shell.isAlive());
         assertEquals(0, shell.exitValue());
+    }
+
+    /** Kills the nodes that a guide has started in a folder, which outlive its shell. */
+public static void endNodesIn(Path home) throws IOException {
+var real = home.toRealPath();
+        for (var node : BrokerProcess.all()) {
+            if (node.directories().stream().anyMatch(data -> data.startsWith(real))) {
+                node.handle().destroyForcibly();
+                Wait.until(() -> !node.isRunning());
+            }
+        }
     }
 
     private boolean hasEnded() {

@@ -29,16 +29,10 @@ class BackupGuideIT {
 
     @AfterEach
     void endNodes() throws IOException {
-        var real = home.toRealPath();
-        for (var node : BrokerProcess.all()) {
-            if (node.directories().stream().anyMatch(data -> data.startsWith(real))) {
-                node.handle().destroyForcibly();
-                Wait.until(() -> !node.isRunning());
-            }
-        }
-    }
+        Guide.endNodesIn(home);
+}
 
-    private static String localize(String block, S3Server store, int nodes, int port) {
+private static String localize(String block, S3Server store, int nodes, int port) {
         var local = block.replace("start --secure", "start --secure --nodes " + nodes + " --port " + port)
                 .replace("in 1 2 3;", "in $(seq " + nodes + ");");
         for (var setting : store.settings("shop").entrySet()) {

@@ -1,5 +1,8 @@
 package io.barnabas.broker.tool.command;
 
+import java.util.Map;
+import java.util.List;
+import io.barnabas.broker.testing.TestBroker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,58 +20,45 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** {@code produce} and {@code consume} on topics whose records do not all follow the registry. */
 class RegistryCommandsIT extends OnOneBroker {
-    private static HttpServer registry;
+    private static TestBroker registry;
     private static String url;
     private static String option;
 
-    /** Schema 1 is an array of ints. It belongs to the subjects of all values except those of "plain", and to "keyed-key". */
-    @BeforeAll
-    static void startRegistry() throws IOException {
-        registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        registry.createContext("/", exchange -> {
-            boolean exists = exchange.getRequestURI()
-                    .getPath()
-                    .matches("/schemas/ids/1|/subjects/(keyed|(?!plain)\\w+-value).*");
-            var body = json(
-                    exists
-                            ? "{'id':1,'schema':'{\\'type\\':\\'array\\',\\'items\\':\\'int\\'}'}"
-                            : "{'error_code':40401}");
-            exchange.sendResponseHeaders(exists ? 200 : 404, body.length());
-            exchange.getResponseBody().write(body.getBytes(UTF_8));
-            exchange.close();
-        });
-        // Schema 2 is registered under its type's name, and the context .eu has another schema 3.
-        serve("/schemas/ids/1/versions", query -> "[{'subject':'orders-value','version':1}]");
-        serve("/schemas/ids/2/versions", query -> "[{'subject':'shop.Key','version':1}]");
-        serve("/schemas/ids/2", query -> primitive("string"));
-        serve("/schemas/ids/3", query -> primitive(query.contains(":.eu:") ? "boolean" : "int"));
-        serve("/contexts", query -> "['.','.eu']");
-        registry.start();
-        url = "http://127.0.0.1:" + registry.getAddress().getPort();
-        option = " --schema-registry " + url;
-    }
+    /**
+ * The registry is that of another cluster. Schema 1 is an array of ints, and belongs to subjects of values. Schema 2 is
+ * registered under its type's name, and the context .eu has another schema 3.
+ */
+@BeforeAll
+static void startRegistry() throws Exception {
+registry = TestBroker.start(dir.resolve("registry"), Map.of("schema.registry.listeners", "http://127.0.0.1:0"));
+url = registry.schemaRegistryUrl();
+option = " --schema-registry " + url;
+for (var topic : List.of("longs", "typed", "binary", "keyed", "orders", "indented", ":.eu:orders")) {
+register(topic + "-value", "{'type':'array','items':'int'}");
+}
+register("shop.Key", "'string'");
+register(":.eu:shop.Key", "'string'");
+register("third", "'int'");
+register(":.eu:third", "'boolean'");
+register("keyed-key", "{'type':'array','items':'long'}");
+}
 
-    private static String primitive(String type) {
-        return "{'schema':'\\'" + type + "\\''}";
-    }
+private static void register(String subject, String schema) {
+run(0, json(schema), "schema register " + subject + "=- --type avro" + option);
+}
 
-    private static void serve(String path, UnaryOperator<String> answerToQuery) {
-        registry.createContext(path, exchange -> {
-            var body = json(
-                    answerToQuery.apply(String.valueOf(exchange.getRequestURI().getQuery())));
-            exchange.sendResponseHeaders(200, body.length());
-            exchange.getResponseBody().write(body.getBytes(UTF_8));
-            exchange.close();
-        });
-    }
-
-    @AfterAll
-    static void stopRegistry() {
-        registry.stop(0);
+@AfterAll
+static void stopRegistry() {
+registry.close();
     }
 
     @Test
-    void longKeysAreNotDecodedEvenIfTheyFitASchema() {
+void aClusterWithoutARegistrySaysHowToGetOne() {
+run(1, "", "schema list", "schema.registry.listeners");
+}
+
+@Test
+void longKeysAreNotDecodedEvenIfTheyFitASchema() {
         var fits = "\0\0\0\0\1\2\2\0";
         var lines = fits + "\t[5]\n\0\0\0\0*abc\t[6]\n";
         run(0, lines, "produce longs --key-separator \\t" + option);
