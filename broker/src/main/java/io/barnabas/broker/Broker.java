@@ -232,6 +232,7 @@ public final class Broker implements AutoCloseable {
                     security.authorizer(),
                     broker.cluster()::image,
                     broker::addRegistryRoutes);
+            broker.onRegistryServing(registry);
         }
         LOG.info(
                 "[broker {}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING after {} ms",

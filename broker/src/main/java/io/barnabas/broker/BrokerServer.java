@@ -39,6 +39,7 @@ import io.barnabas.broker.http.HttpAuthentication;
 import io.barnabas.broker.http.HttpRoutes;
 import io.barnabas.broker.http.auth.HttpUser;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.registry.endpoint.RegistryEndpoint;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -285,6 +286,11 @@ public final class BrokerServer implements AutoCloseable {
     /** Precondition: the schema registry is on, and {@link #join} was called. */
     void addRegistryRoutes(HttpRoutes table, HttpAuthentication<HttpUser> login) {
         parts.registry().orElseThrow().addRoutes(table, login, identity.clusterId());
+    }
+
+    /** Lets the Kafka listeners pass requests to the registry's routes. */
+    void onRegistryServing(RegistryEndpoint endpoint) {
+        parts.registry().orElseThrow().onEndpointServing(endpoint);
     }
 
     /** The state of the schema registry; empty if that is off. Precondition: {@link #join} was called. */

@@ -1,18 +1,22 @@
 package io.barnabas.broker;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.http.HttpAuthentication;
 import io.barnabas.broker.http.HttpRoutes;
 import io.barnabas.broker.http.auth.HttpUser;
+import io.barnabas.broker.registry.endpoint.RegistryEndpoint;
+import io.barnabas.broker.registry.endpoint.SchemaRegistryCallHandler;
 import io.barnabas.broker.registry.rest.RegistryRoutes;
 import io.barnabas.broker.registry.rest.RegistryService;
 import io.barnabas.broker.registry.store.RegistryRoom;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.registry.store.SchemaLogClient;
 import io.barnabas.broker.registry.store.TopicRegistryStore;
+import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.metadata.image.MetadataChange;
 /** The schema registry. A broker has this part only if {@code schema.registry.listeners} is set. */
@@ -21,6 +25,7 @@ final class RegistryPart implements BrokerPart {
     private final Cluster cluster;
     private final RegistryRoom room;
     private final TopicRegistryStore store;
+    private final CompletableFuture<RegistryEndpoint> endpoint = new CompletableFuture<>();
 
     RegistryPart(BrokerContext context, Cluster cluster, SchemaLogPart log) {
         this.context = context;
@@ -43,6 +48,15 @@ final class RegistryPart implements BrokerPart {
         var service = new RegistryService(store, room, context.environment().clock()::nanoTime);
         new RegistryRoutes(service, new RegistryRoutes.ServerIdentity(clusterId, build.version(), build.commit()))
                 .addTo(table, login);
+    }
+
+    void onEndpointServing(RegistryEndpoint serving) {
+        endpoint.complete(serving);
+    }
+
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
+        return List.of(new SchemaRegistryCallHandler(endpoint));
     }
 
     void apply(MetadataChange change) {

@@ -16,16 +16,19 @@ import org.slf4j.LoggerFactory;
  * What the page may do beside showing the cluster.
  *
  * @param actors the visitors who may use its actions
- * @param registryUrl empty if records are not decoded
+ * @param hasBuiltInRegistry whether this node has {@code schema.registry.listeners}
+ * @param registryUrl another registry, which then decodes the records
  * @param registryFile a client file with the registry's credentials
  */
-public record PageSettings(RecordReaders actors, Optional<String> registryUrl, Optional<String> registryFile) {
+public record PageSettings(
+        RecordReaders actors, boolean hasBuiltInRegistry, Optional<String> registryUrl, Optional<String> registryFile) {
     static final String ACTIONS = "admin.page.actions";
     private static final Logger LOG = LoggerFactory.getLogger(PageSettings.class);
 
     static PageSettings of(BrokerConfig config) {
         return new PageSettings(
                 RecordReaders.valueOf(config.text(ACTIONS).orElseThrow().toUpperCase(Locale.ROOT)),
+                !config.schemaRegistryListeners().isEmpty(),
                 config.text("schema.registry.url").filter(url -> !url.isBlank()),
                 config.text("schema.registry.config").filter(file -> !file.isBlank()));
     }
@@ -36,7 +39,7 @@ public record PageSettings(RecordReaders actors, Optional<String> registryUrl, O
     }
 
     /** The reason can contain the registry's URL or a file path, so visitors get only a general sentence. */
-    private static String logOutage(String reason) {
+    static String logOutage(String reason) {
         LOG.warn("The schema registry cannot be used. {}", reason);
         return "The registry cannot be used now. The log of the node has the reason.";
     }

@@ -75,7 +75,8 @@ final class RecordWriting {
 
     private static SchemaRegistry.Lookup latest(Parameters form, RecordPart part) {
         return form.schemas()
-                .orElseThrow(() -> new IllegalArgumentException("This node has no schema.registry.url."))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "This node has no schema.registry.url and no schema.registry.listeners."))
                 .latest(part.subject(form.text("topic")));
     }
 

@@ -1,18 +1,19 @@
 package io.barnabas.broker.web;
 
-import io.barnabas.broker.client.schema.SubjectAdmin;
-import io.barnabas.protocol.ApiException;
-import io.barnabas.broker.client.schema.RegistryClient;
-import java.util.List;
-import io.barnabas.broker.client.schema.RegistryRefusedException;
-import io.barnabas.broker.client.schema.RecordPart;
-import java.util.Optional;
-import io.barnabas.broker.client.http.HttpStatus;
-import io.barnabas.broker.client.Client;
-import io.barnabas.protocol.ErrorCode;
 import java.io.IOException;
-import io.barnabas.broker.client.schema.SubjectName;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.schema.RecordPart;
+import io.barnabas.broker.client.schema.RegistryClient;
+import io.barnabas.broker.client.schema.RegistryRefusedException;
+import io.barnabas.broker.client.schema.SubjectAdmin;
+import io.barnabas.broker.client.schema.SubjectName;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 /**
  * Shows the subjects of the built-in registry. Those of another registry are not shown, because the node would ask with
  * its own credentials, and not with the visitor's.
@@ -24,11 +25,16 @@ final class SubjectReader {
         if (!RegistryClient.isAtAnyBroker(client)) {
             return Answer.of("builtIn", false, "subjects", List.of());
         }
-        var wanted = parameters.filled("topic").map(topic -> Set.of(RecordPart.KEY.subject(topic), RecordPart.VALUE.subject(topic)));
+        var wanted = parameters
+                .filled("topic")
+                .map(topic -> Set.of(RecordPart.KEY.subject(topic), RecordPart.VALUE.subject(topic)));
         try {
-            var subjects = new SubjectAdmin(new RegistryClient(client)).subjects(false).stream()
-                    .filter(subject -> wanted.isEmpty() || wanted.get().contains(SubjectName.parse(subject).name()))
-                    .toList();
+            var subjects = new SubjectAdmin(new RegistryClient(client))
+                    .subjects(false).stream()
+                            .filter(subject -> wanted.isEmpty()
+                                    || wanted.get()
+                                            .contains(SubjectName.parse(subject).name()))
+                            .toList();
             return Answer.of("builtIn", true, "subjects", subjects);
         } catch (IOException e) {
             throw refusal(e);
@@ -43,13 +49,21 @@ final class SubjectReader {
             var versions = registry.versions(subject, false);
             var shown = registry.version(subject, version(parameters, "version"), false);
             var compared = version(parameters, "compared")
-                    .or(() -> versions.stream().filter(number -> number < shown.version()).max(Integer::compare))
+                    .or(() -> versions.stream()
+                            .filter(number -> number < shown.version())
+                            .max(Integer::compare))
                     .filter(number -> number > 0);
             return Answer.of(
-                    "versions", versions,
-                    "compatibility", registry.level(Optional.of(subject)),
-                    "shown", shown.toJson(),
-                    "compared", compared.isEmpty() ? null : registry.version(subject, compared, false).toJson());
+                    "versions",
+                    versions,
+                    "compatibility",
+                    registry.level(Optional.of(subject)),
+                    "shown",
+                    shown.toJson(),
+                    "compared",
+                    compared.isEmpty()
+                            ? null
+                            : registry.version(subject, compared, false).toJson());
         } catch (IOException e) {
             throw refusal(e);
         }
@@ -67,9 +81,10 @@ final class SubjectReader {
         return switch (status) {
             case HttpStatus.NOT_FOUND -> new ApiException(ErrorCode.RESOURCE_NOT_FOUND, failure.getMessage());
             case HttpStatus.FORBIDDEN -> new ApiException(ErrorCode.TOPIC_AUTHORIZATION_FAILED, failure.getMessage());
-            default -> status < HttpStatus.INTERNAL_ERROR
-                    ? new IllegalArgumentException(failure.getMessage())
-                    : new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, failure.getMessage());
+            default ->
+                status < HttpStatus.INTERNAL_ERROR
+                        ? new IllegalArgumentException(failure.getMessage())
+                        : new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, failure.getMessage());
         };
     }
 }

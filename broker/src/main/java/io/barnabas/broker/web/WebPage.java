@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
@@ -40,7 +39,7 @@ public final class WebPage {
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final int SHOWN_HOST_CHARS = 260;
     private static final int MAX_ENCODINGS = 2;
-    private static final int MAX_WAITING_EXAMINATIONS = 8;
+    private static final int MAX_WAITING_FOR_SLOW_VIEW = 8;
 
     private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
             Map.entry("cluster", Brokers::cluster),
@@ -62,7 +61,9 @@ public final class WebPage {
 
     private final PageTurns turns = new PageTurns();
     /** The doctor waits for silent nodes, and the other views are needed most at such a time. */
-    private final PageTurns examinations = new PageTurns(1, MAX_WAITING_EXAMINATIONS);
+    private final PageTurns examinations = new PageTurns(1, MAX_WAITING_FOR_SLOW_VIEW);
+    /** The registry holds a request for seconds while its topic has no leader. */
+    private final PageTurns registryViews = new PageTurns(1, MAX_WAITING_FOR_SLOW_VIEW);
     /** A search may take seconds, so one turn is kept free of them. */
     private final Semaphore searches = new Semaphore(PageTurns.AT_A_TIME - 1);
 
@@ -72,7 +73,7 @@ public final class WebPage {
     private final HostNames names;
     private final VisitorAuthenticator visitors;
     private final PageActions actions;
-    private final Optional<SchemaRegistry> schemas;
+    private final VisitorSchemas schemas;
 
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
@@ -85,7 +86,7 @@ public final class WebPage {
         names = new HostNames(site.hostNames());
         visitors = new VisitorAuthenticator(site.access(), site::connect);
         actions = new PageActions(site.settings().actors());
-        schemas = site.settings().openRegistry();
+        schemas = new VisitorSchemas(site);
     }
 
     Optional<HttpReply> refusalOfName(HttpCall call) {
@@ -121,6 +122,10 @@ public final class WebPage {
 
     HttpReply doctor(HttpCall call) {
         return inTurn(examinations, call, () -> ask(call, Diagnosis::read));
+    }
+
+    HttpReply registryView(HttpCall call, Endpoint view) {
+        return inTurn(registryViews, call, () -> ask(call, view));
     }
 
     HttpReply view(HttpCall call) {
@@ -220,7 +225,7 @@ public final class WebPage {
                         call.uri().getRawQuery(),
                         site.nodeId(),
                         site.recordReaders().include(call))
-                .with(schemas);
+                .with(schemas.of(call, security));
         boolean isSearch = RecordSearch.isAsked(parameters);
         if (isSearch && !searches.tryAcquire()) {
             throw new ApiException(
@@ -243,7 +248,7 @@ public final class WebPage {
             var visitor = visitors.admit(call);
             boolean isForm = call.headers().getOrDefault("Content-Type", "").startsWith(FORM);
             var form = Parameters.parse(isForm ? call.bodyText() : "", site.nodeId(), false)
-                    .with(schemas);
+                    .with(schemas.of(call, visitor.security()));
             Supplier<Object> action = () -> attempts.once(call, visitor.name(), form, () -> {
                 try (var client = site.connect(visitor.security())) {
                     return PageActions.run(call, visitor.name(), form, client);

@@ -47,7 +47,9 @@ public final class WebPageEntrance {
                         call -> guarded(page().act(call))))
                 .add(route("GET", "/api/features", ownName, call -> page().features(call)))
                 .add(route("GET", "/api/subjects", ownName, call -> page().subjects(call)))
-                .add(route("GET", "/api/doctor", ownName, call -> page().doctor(call)));
+                .add(route("GET", "/api/doctor", ownName, call -> page().doctor(call)))
+                .add(route("GET", "/api/schemas", ownName, call -> page().registryView(call, SubjectReader::all)))
+                .add(route("GET", "/api/schema", ownName, call -> page().registryView(call, SubjectReader::one)));
         addReadOnly(routes, List.of("/api/{view...}"), ownName, call -> page().view(call));
         addReadOnly(
                 routes,

@@ -1,11 +1,13 @@
 package io.barnabas.broker.web;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +18,9 @@ import java.util.Map;
 
 import javax.net.ssl.SSLContext;
 
+import io.barnabas.broker.client.schema.RegistryClient;
+import io.barnabas.broker.client.schema.SchemaDefinition;
+import io.barnabas.broker.client.schema.SubjectAdmin;
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.http.auth.VisitorAuthenticator;
@@ -43,6 +48,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jose4j.base64url.Base64Url;
@@ -72,6 +78,8 @@ class SecuredPageIT {
             "/api/migration",
             "/api/history",
             "/api/access",
+            "/api/schemas",
+            "/api/schema?subject=NAME-value",
             "/api/offsets-preview?group=NAME&topic=NAME&to=end",
             "/api/topics",
             "/api/groups",
@@ -110,6 +118,7 @@ class SecuredPageIT {
                 "super.users", "User:ANONYMOUS;User:admin",
                 "admin.listeners", "https://127.0.0.1:0",
                 "admin.metrics.token", TOKEN));
+        keys.put("schema.registry.listeners", "http://127.0.0.1:0");
         pages = new AdminPages();
         broker = TestBroker.start(dir.resolve("data"), keys);
         url = pages.url().replace("127.0.0.1", "localhost");
@@ -127,6 +136,15 @@ class SecuredPageIT {
                 .get();
         fill("shown");
         fill("hidden-name");
+        register("shown-value", "Shown");
+        register("hidden-name-value", "Hidden");
+    }
+
+    /** Returns the id of an enum with this one symbol. */
+    private static int register(String subject, String symbol) throws IOException {
+        var text = "{\"type\":\"enum\",\"name\":\"Kind\",\"symbols\":[\"" + symbol + "\"]}";
+        var registry = new RegistryClient(broker.broker().schemaRegistryUrl(), Map.of("basic.auth.user.info", ADMIN));
+        return new SubjectAdmin(registry).register(subject, new SchemaDefinition("AVRO", text, List.of()));
     }
 
     private static void setPassword(String user, String password) throws Exception {
@@ -215,8 +233,32 @@ class SecuredPageIT {
     }
 
     @Test
+    void aSchemaThatOneVisitorHasFetchedStaysHiddenFromAnother() throws Exception {
+        admin.createAcls(List.of(acl("alice", "*", ResourceType.TOPIC, "mixed")))
+                .all()
+                .get();
+        try (var producer =
+                new KafkaProducer<>(broker.clientSettings(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int id : List.of(register("shown-value", "Shown"), register("hidden-name-value", "Hidden"))) {
+                producer.send(new ProducerRecord<>(
+                                "mixed", ByteBuffer.allocate(6).putInt(1, id).array()))
+                        .get();
+            }
+        }
+        var path = "/api/records?topic=mixed&from=beginning&limit=10";
+        Wait.until(() -> getAs(ADMIN, path).body().contains("Hidden"));
+
+        Wait.until(() -> getAs(ALICE, path).body().contains("\"schemasPending\":false"));
+        var ofAlice = getAs(ALICE, path).body();
+        assertTrue(ofAlice.contains("Shown"), ofAlice);
+        assertFalse(ofAlice.contains("Hidden"), ofAlice);
+    }
+
+    @Test
     void aUserSeesWhatTheAclsAllow() throws Exception {
         for (var path : List.of(
+                "/api/schemas",
+                "/api/schema?subject=shown-value",
                 "/api/topics",
                 "/api/groups",
                 "/api/topic?name=shown",

@@ -73,16 +73,17 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Needs {@code --schema-registry}. */
-String registryUrl() {
-return setting(1, "schema.registry.listeners");
-}
+    String registryUrl() {
+        return setting(1, "schema.registry.listeners");
+    }
 
-void register(String subject, String type, String schema) throws IOException, InterruptedException {
-var file = Files.writeString(data.resolveSibling("schema." + type), schema);
-TestProcesses.succeed(new ProcessBuilder(program().toString(), "schema", "register", subject + "=" + file, "--data", data.toString()));
-}
+    void register(String subject, String type, String schema) throws IOException, InterruptedException {
+        var file = Files.writeString(data.resolveSibling("schema." + type), schema);
+        TestProcesses.succeed(new ProcessBuilder(
+                program().toString(), "schema", "register", subject + "=" + file, "--data", data.toString()));
+    }
 
-/** Where the page of a node is. */
+    /** Where the page of a node is. */
     String page(int node) throws IOException {
         var address = setting(node, "admin.listeners");
         return (address.contains("://") ? "" : "http://") + address + "/";

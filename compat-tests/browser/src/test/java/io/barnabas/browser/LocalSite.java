@@ -1,12 +1,12 @@
 package io.barnabas.browser;
 
-import java.net.URI;
-import java.util.Optional;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,7 +22,7 @@ final class LocalSite implements AutoCloseable {
     private final Map<String, Supplier<Reply>> replies = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
-private volatile Optional<String> origin = Optional.empty();
+    private volatile Optional<String> origin = Optional.empty();
 
     record Reply(int status, String type, String body) {}
 
@@ -42,24 +42,24 @@ private volatile Optional<String> origin = Optional.empty();
     }
 
     /** Lets another server answer the GET requests for all other paths. */
-void forwardTo(String url) {
-origin = Optional.of(url);
-}
+    void forwardTo(String url) {
+        origin = Optional.of(url);
+    }
 
-private Reply forward(URI target) throws IOException {
-if (origin.isEmpty()) {
-return new Reply(404, "text/plain", "Not found");
-}
-var http = (HttpURLConnection) URI.create(origin.get() + target).toURL().openConnection();
-try (var body = http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
-return new Reply(http.getResponseCode(), http.getContentType(), new String(body.readAllBytes(), UTF_8));
-}
-}
+    private Reply forward(URI target) throws IOException {
+        if (origin.isEmpty()) {
+            return new Reply(404, "text/plain", "Not found");
+        }
+        var http = (HttpURLConnection) URI.create(origin.get() + target).toURL().openConnection();
+        try (var body = http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
+            return new Reply(http.getResponseCode(), http.getContentType(), new String(body.readAllBytes(), UTF_8));
+        }
+    }
 
-private void answer(HttpExchange exchange) throws IOException {
+    private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             var own = replies.get(exchange.getRequestURI().getPath());
-var reply = own == null ? forward(exchange.getRequestURI()) : own.get();
+            var reply = own == null ? forward(exchange.getRequestURI()) : own.get();
             byte[] body = reply.body().getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", reply.type());
             exchange.sendResponseHeaders(reply.status(), body.length);

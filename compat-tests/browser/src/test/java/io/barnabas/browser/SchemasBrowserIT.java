@@ -49,12 +49,12 @@ class SchemasBrowserIT {
     static void start() throws Exception {
         registry = new LocalSite();
         cluster = Cluster.start(home.resolve("cluster"), 1, "--schema-registry");
-registry.forwardTo(cluster.registryUrl());
-cluster.register("written-value", "AVRO", ORDER);
-cluster.register("guarded-value", "AVRO", ORDER);
+        registry.forwardTo(cluster.registryUrl());
+        cluster.register("written-value", "AVRO", ORDER);
+        cluster.register("guarded-value", "AVRO", ORDER);
         cluster.register("second", "PROTOBUF", "syntax = \"proto3\"; message Order { int64 id = 1; string city = 2; }");
         cluster.register("third", "JSON", "{\"type\": \"object\"}");
-        
+
         cluster.restartWith("admin.page.actions=local", "schema.registry.url=" + registry.url());
         browser = Browser.start();
     }
@@ -149,7 +149,7 @@ cluster.register("guarded-value", "AVRO", ORDER);
 
     @Test
     void aRecordIsWrittenWithTheSchemaOfItsSubject() throws Exception {
-        
+
         writeAndOpen("written", framed(1, "0200"));
         browser.awaitTexts(LABELS, List.of("Avro schema 1"));
         browser.click("Write a record");
@@ -176,7 +176,7 @@ cluster.register("guarded-value", "AVRO", ORDER);
 
     @Test
     void textGetsIntoATopicWithASubjectOnlyAfterAWarning() throws Exception {
-        
+
         writeAndOpen("guarded", framed(1, AVRO_ORDER));
         browser.awaitTexts(VALUES, List.of(JSON_ORDER));
         browser.click("Write a record");

@@ -1,11 +1,13 @@
 package io.barnabas.browser;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
+import java.util.List;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 /** The web UI with the built-in registry. */
 @Tag("long")
 @Tag("suite-browser")
@@ -13,15 +15,21 @@ class SubjectsBrowserIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
     private static String order(String idType, String moreFields) {
-        return ("{'type':'record','name':'Order','fields':[{'name':'id','type':'" + idType + "'}" + moreFields + "]}").replace('\'', '"');
+        return ("{'type':'record','name':'Order','fields':[{'name':'id','type':'" + idType + "'}" + moreFields + "]}")
+                .replace('\'', '"');
     }
 
     @Test
+    @SuppressWarnings("try") // An interruption while the cluster stops fails the test.
     void aVisitorComparesVersionsAndWritesARecord(@TempDir Path home) throws Exception {
-        try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--schema-registry", "--override", "admin.page.actions=local");
+        try (var cluster = Cluster.start(
+                        home.resolve("cluster"), 1, "--schema-registry", "--override", "admin.page.actions=local");
                 var browser = Browser.start()) {
             cluster.register("orders-value", "avro", order("int", ""));
-            cluster.register("orders-value", "avro", order("long", ",{'name':'city','type':'string','doc':'" + MARKUP + "','default':''}"));
+            cluster.register(
+                    "orders-value",
+                    "avro",
+                    order("long", ",{'name':'city','type':'string','doc':'" + MARKUP + "','default':''}"));
             cluster.register("<img>/a?b", "proto", "syntax = \"proto3\"; message Money {}");
             Cluster.paste("barnabas topic create orders --data '" + home.resolve("cluster") + "'");
 

@@ -1,6 +1,5 @@
 package io.barnabas.compat.mirror;
 
-import io.barnabas.broker.tool.process.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.compat.releases.Build;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.Wait;
@@ -114,8 +114,8 @@ public final class Guide implements AutoCloseable {
     }
 
     /** Kills the nodes that a guide has started in a folder, which outlive its shell. */
-public static void endNodesIn(Path home) throws IOException {
-var real = home.toRealPath();
+    public static void endNodesIn(Path home) throws IOException {
+        var real = home.toRealPath();
         for (var node : BrokerProcess.all()) {
             if (node.directories().stream().anyMatch(data -> data.startsWith(real))) {
                 node.handle().destroyForcibly();

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.compat.mirror.Guide;
 import io.barnabas.storage.testing.FreePorts;
 import io.barnabas.storage.testing.S3Server;
-import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,9 +28,9 @@ class BackupGuideIT {
     @AfterEach
     void endNodes() throws IOException {
         Guide.endNodesIn(home);
-}
+    }
 
-private static String localize(String block, S3Server store, int nodes, int port) {
+    private static String localize(String block, S3Server store, int nodes, int port) {
         var local = block.replace("start --secure", "start --secure --nodes " + nodes + " --port " + port)
                 .replace("in 1 2 3;", "in $(seq " + nodes + ");");
         for (var setting : store.settings("shop").entrySet()) {

@@ -1,16 +1,18 @@
 package io.barnabas.compat.operation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.stream.Stream;
+
+import io.barnabas.compat.mirror.Guide;
 import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Tag;
-import java.io.IOException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import io.barnabas.compat.mirror.Guide;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Runs docs/guides/schema-registry.md with {@code bin/barnabas}. */
 @Tag("long")
 @Tag("suite-schemas")
@@ -38,7 +40,11 @@ class SchemaGuideIT {
             assertHas(guide.run("schema list"), "Registered version 2", "This is version 1");
             assertHas(guide.run("--set"), "BACKWARD_TRANSITIVE");
             assertHas(guide.run("--reference"), "Registered version 1 of refunds-value");
-            assertHas(guide.run("*.proto"), "version 2 of orders-value", "version 1 of money", "version 1 of refunds-value");
+            assertHas(
+                    guide.run("*.proto"),
+                    "version 2 of orders-value",
+                    "version 1 of money",
+                    "version 1 of refunds-value");
             assertHas(guide.run("schema delete"), "Deleted all 2 versions", "{\"id\":7}");
             guide.assertComplete();
         }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryCall;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryReply;
+import io.barnabas.broker.client.schema.RegistryTransport.RestCall;
+import io.barnabas.broker.client.schema.RegistryTransport.RestReply;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -49,7 +49,7 @@ final class BrokerRegistryTransport implements RegistryTransport {
     }
 
     @Override
-    public RegistryReply send(RegistryCall call, AtomicInteger server) throws IOException {
+    public RestReply send(RestCall call, AtomicInteger server) throws IOException {
         var request = new SchemaRegistryCallRequest()
                 .method(call.method())
                 .target(call.target())
@@ -65,7 +65,7 @@ final class BrokerRegistryTransport implements RegistryTransport {
             if (response.body().length > call.limits().maxBytes()) {
                 throw call.tooLarge();
             }
-            return new RegistryReply(response.status(), new String(response.body(), UTF_8));
+            return new RestReply(response.status(), new String(response.body(), UTF_8));
         } catch (ApiException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -19,8 +19,8 @@ import io.barnabas.broker.client.http.BoundedHttpClient;
 import io.barnabas.broker.client.http.HttpStatus;
 import io.barnabas.broker.client.http.OutgoingRequest;
 import io.barnabas.broker.client.http.ResponseTooLargeException;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryCall;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryReply;
+import io.barnabas.broker.client.schema.RegistryTransport.RestCall;
+import io.barnabas.broker.client.schema.RegistryTransport.RestReply;
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
@@ -82,9 +82,9 @@ final class HttpRegistryTransport implements RegistryTransport {
     }
 
     @Override
-    public RegistryReply send(RegistryCall call, AtomicInteger server) throws IOException {
+    public RestReply send(RestCall call, AtomicInteger server) throws IOException {
         IOException failure = null;
-        RegistryReply serverError = null;
+        RestReply serverError = null;
         int first = server.get();
         for (int step = 0; step < urls.size(); step++) {
             int index = (first + step) % urls.size();
@@ -107,7 +107,7 @@ final class HttpRegistryTransport implements RegistryTransport {
         return serverError;
     }
 
-    private RegistryReply sendTo(URI url, RegistryCall call) throws IOException {
+    private RestReply sendTo(URI url, RestCall call) throws IOException {
         var request = OutgoingRequest.of(call.method(), URI.create(url + call.target()), JSON_TYPE)
                 .withHeaders(authorization(url));
         var response = BoundedHttpClient.call(
@@ -116,7 +116,7 @@ final class HttpRegistryTransport implements RegistryTransport {
                         : request.withBody(JSON_TYPE, call.json().getBytes(UTF_8)),
                 tls(url),
                 call.limits());
-        return new RegistryReply(response.status(), response.text());
+        return new RestReply(response.status(), response.text());
     }
 
     private Optional<SSLContext> tls(URI url) throws IOException {

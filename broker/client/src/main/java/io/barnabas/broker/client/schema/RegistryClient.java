@@ -8,8 +8,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.http.CallLimits;
 import io.barnabas.broker.client.http.HttpStatus;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryCall;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryReply;
+import io.barnabas.broker.client.schema.RegistryTransport.RestCall;
+import io.barnabas.broker.client.schema.RegistryTransport.RestReply;
 
 /** Sends requests to a registry with Confluent's API: to one at a URL, or to the built-in one of a cluster. */
 public final class RegistryClient implements AutoCloseable {
@@ -56,7 +56,7 @@ public final class RegistryClient implements AutoCloseable {
         return transport.namesContext();
     }
 
-    RegistryReply send(RegistryCall call, AtomicInteger server) throws IOException {
+    RestReply send(RestCall call, AtomicInteger server) throws IOException {
         return transport.send(call, server);
     }
 
@@ -69,7 +69,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws IOException if the registry cannot be used at all. The message may name its address and our files
      */
     Object get(AtomicInteger server, String path, String what) throws IOException {
-        var response = send(new RegistryCall("GET", path, "", what, lookupLimits), server);
+        var response = send(new RestCall("GET", path, "", what, lookupLimits), server);
         try {
             return switch (response.status()) {
                 case HttpStatus.OK -> JSON.std.anyFrom(response.body());

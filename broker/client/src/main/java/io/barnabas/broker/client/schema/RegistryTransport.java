@@ -13,17 +13,17 @@ interface RegistryTransport {
      * @param json empty if the request has no body
      * @param what names the thing in a message, such as "the schema 7"
      */
-    record RegistryCall(String method, String target, String json, String what, CallLimits limits) {
+    record RestCall(String method, String target, String json, String what, CallLimits limits) {
         SchemaException tooLarge() {
             return new SchemaException("The registry's answer for " + what + " has more than "
                     + limits.maxBytes() / CallLimits.MIB + " MiB.");
         }
     }
 
-    record RegistryReply(int status, String body) {}
+    record RestReply(int status, String body) {}
 
     /** Where there are several servers, {@code server} is the index of the one to begin with. It moves past each one that fails */
-    RegistryReply send(RegistryCall call, AtomicInteger server) throws IOException;
+    RestReply send(RestCall call, AtomicInteger server) throws IOException;
 
     /** A sentence for a reader whom the registry has refused. */
     String adviceOnRefusal();

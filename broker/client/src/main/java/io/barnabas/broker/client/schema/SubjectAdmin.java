@@ -10,7 +10,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.http.CallLimits;
 import io.barnabas.broker.client.http.HttpStatus;
 import io.barnabas.broker.client.http.OutgoingRequest;
-import io.barnabas.broker.client.schema.RegistryTransport.RegistryCall;
+import io.barnabas.broker.client.schema.RegistryTransport.RestCall;
 import io.barnabas.broker.text.Table;
 
 /**
@@ -121,7 +121,7 @@ public final class SubjectAdmin {
 
     private Object send(String method, String target, Map<String, Object> body) throws IOException {
         var reply = client.send(
-                new RegistryCall(method, target, body.isEmpty() ? "" : JSON.std.asString(body), "this request", LIMITS),
+                new RestCall(method, target, body.isEmpty() ? "" : JSON.std.asString(body), "this request", LIMITS),
                 server);
         var answer = parse(reply.body());
         if (reply.status() == HttpStatus.OK) {

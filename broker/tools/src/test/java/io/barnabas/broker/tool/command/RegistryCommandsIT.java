@@ -1,20 +1,15 @@
 package io.barnabas.broker.tool.command;
 
-import java.util.Map;
-import java.util.List;
-import io.barnabas.broker.testing.TestBroker;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.function.UnaryOperator;
+import java.util.List;
+import java.util.Map;
 
-import com.sun.net.httpserver.HttpServer;
+import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tool.command.Running.Answer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -25,40 +20,40 @@ class RegistryCommandsIT extends OnOneBroker {
     private static String option;
 
     /**
- * The registry is that of another cluster. Schema 1 is an array of ints, and belongs to subjects of values. Schema 2 is
- * registered under its type's name, and the context .eu has another schema 3.
- */
-@BeforeAll
-static void startRegistry() throws Exception {
-registry = TestBroker.start(dir.resolve("registry"), Map.of("schema.registry.listeners", "http://127.0.0.1:0"));
-url = registry.schemaRegistryUrl();
-option = " --schema-registry " + url;
-for (var topic : List.of("longs", "typed", "binary", "keyed", "orders", "indented", ":.eu:orders")) {
-register(topic + "-value", "{'type':'array','items':'int'}");
-}
-register("shop.Key", "'string'");
-register(":.eu:shop.Key", "'string'");
-register("third", "'int'");
-register(":.eu:third", "'boolean'");
-register("keyed-key", "{'type':'array','items':'long'}");
-}
+     * The registry is that of another cluster. Schema 1 is an array of ints, and belongs to subjects of values. Schema 2 is
+     * registered under its type's name, and the context .eu has another schema 3.
+     */
+    @BeforeAll
+    static void startRegistry() throws Exception {
+        registry = TestBroker.start(dir.resolve("registry"), Map.of("schema.registry.listeners", "http://127.0.0.1:0"));
+        url = registry.broker().schemaRegistryUrl();
+        option = " --schema-registry " + url;
+        for (var topic : List.of("longs", "typed", "binary", "keyed", "orders", "indented", ":.eu:orders")) {
+            register(topic + "-value", "{'type':'array','items':'int'}");
+        }
+        register("shop.Key", "'string'");
+        register(":.eu:shop.Key", "'string'");
+        register("third", "'int'");
+        register(":.eu:third", "'boolean'");
+        register("keyed-key", "{'type':'array','items':'long'}");
+    }
 
-private static void register(String subject, String schema) {
-run(0, json(schema), "schema register " + subject + "=- --type avro" + option);
-}
+    private static void register(String subject, String schema) {
+        run(0, json(schema), "schema register " + subject + "=- --type avro" + option);
+    }
 
-@AfterAll
-static void stopRegistry() {
-registry.close();
+    @AfterAll
+    static void stopRegistry() {
+        registry.close();
     }
 
     @Test
-void aClusterWithoutARegistrySaysHowToGetOne() {
-run(1, "", "schema list", "schema.registry.listeners");
-}
+    void aClusterWithoutARegistrySaysHowToGetOne() {
+        run(1, "", "schema list", "schema.registry.listeners");
+    }
 
-@Test
-void longKeysAreNotDecodedEvenIfTheyFitASchema() {
+    @Test
+    void longKeysAreNotDecodedEvenIfTheyFitASchema() {
         var fits = "\0\0\0\0\1\2\2\0";
         var lines = fits + "\t[5]\n\0\0\0\0*abc\t[6]\n";
         run(0, lines, "produce longs --key-separator \\t" + option);

@@ -1,19 +1,29 @@
 package io.barnabas.broker.tool.command;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
-import io.barnabas.broker.testing.TestBroker;
 import java.nio.file.Path;
-import io.barnabas.storage.testing.FreePorts;
-import java.util.stream.Stream;
+import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.testing.RawClient;
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsRequest;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.SchemaRegistryCallRequest;
+import io.barnabas.protocol.message.SchemaRegistryCallResponse;
+import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 /** {@code barnabas schema}, {@code produce} and {@code consume} with the built-in registry, as users with ACLs. */
 class SchemaCommandsIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
@@ -31,16 +41,21 @@ class SchemaCommandsIT {
     static void start() throws Exception {
         server = "127.0.0.1:" + FreePorts.take(1).get(0);
         var listeners = "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://" + server;
-        broker = TestBroker.start(dir.resolve("data"), Map.of(
-                "listeners", listeners + ",CONTROLLER://127.0.0.1:0",
-                "advertised.listeners", listeners,
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
-                "sasl.enabled.mechanisms", "PLAIN",
-                "listener.name.sasl_plaintext.plain.sasl.jaas.config", PLAIN + "user_admin=secret user_ci=secret;",
-                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "super.users", "User:ANONYMOUS;User:admin",
-                "schema.registry.listeners", "http://127.0.0.1:0"));
-        var login = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + PLAIN + "password=secret username=";
+        broker = TestBroker.start(
+                dir.resolve("data"),
+                Map.of(
+                        "listeners", listeners + ",CONTROLLER://127.0.0.1:0",
+                        "advertised.listeners", listeners,
+                        "listener.security.protocol.map",
+                                "PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                        "sasl.enabled.mechanisms", "PLAIN",
+                        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                                PLAIN + "user_admin=secret user_ci=secret;",
+                        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "super.users", "User:ANONYMOUS;User:admin",
+                        "schema.registry.listeners", "http://127.0.0.1:0"));
+        var login = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + PLAIN
+                + "password=secret username=";
         file("admin", login + "admin;");
         file("ci", login + "ci;");
         file("elsewhere", login + "admin;\nschema.registry.url=x");
@@ -63,7 +78,9 @@ class SchemaCommandsIT {
     private static String runAs(String user, String input, int code, String command, String... texts) {
         var answer = new Running(server, input, command + " --command-config " + dir.resolve(user)).answer();
         assertEquals(code, answer.code(), answer::toString);
-        assertTrue(Stream.of(texts).map(OnOneBroker::json).allMatch((answer.out() + answer.err())::contains), answer::toString);
+        assertTrue(
+                Stream.of(texts).map(OnOneBroker::json).allMatch((answer.out() + answer.err())::contains),
+                answer::toString);
         return answer.out();
     }
 
@@ -86,7 +103,11 @@ class SchemaCommandsIT {
         run(1, "schema delete --permanent " + subject, "without --permanent first");
         run(1, "schema delete --yes --version -1 " + subject, "begin with 1");
         run(0, "schema delete --yes --version 2 " + subject, "Deleted version 2");
-        run(0, "schema list --deleted --json " + subject, "'id':1,'schemaType':'AVRO','state':'live'", "'id':2,'schemaType':'AVRO','state':'deleted'");
+        run(
+                0,
+                "schema list --deleted --json " + subject,
+                "'id':1,'schemaType':'AVRO','state':'live'",
+                "'id':2,'schemaType':'AVRO','state':'deleted'");
         run(0, "schema delete --yes " + subject);
         run(0, "schema list --deleted --json", subject + "','state':'deleted'");
         run(0, "schema delete --yes --permanent " + subject);
@@ -117,7 +138,7 @@ class SchemaCommandsIT {
         run(0, check + " --allow-new", "would be the first version");
         run(1, "schema check --allow-new " + file("invalid.proto", "message {"), "could not be checked");
         run(1, "schema check --allow-new " + file("untyped.txt", "{}"), "--type");
-        run(1, check + " --allow-new --schema-registry " + broker.schemaRegistryUrl());
+        run(1, check + " --allow-new --schema-registry " + broker.broker().schemaRegistryUrl());
     }
 
     @Test
@@ -131,7 +152,12 @@ class SchemaCommandsIT {
         run(0, "schema register --reference shop.Money=money " + bill);
 
         run(0, "schema show bill", "shop.Money=money@1");
-        run(0, "schema check --reference shop.Money=money@1 " + money + " " + bill + " " + other, "1 of money", "1 of bill", "1 of other");
+        run(
+                0,
+                "schema check --reference shop.Money=money@1 " + money + " " + bill + " " + other,
+                "1 of money",
+                "1 of bill",
+                "1 of other");
     }
 
     @Test
@@ -148,6 +174,21 @@ class SchemaCommandsIT {
     }
 
     @Test
+    void aMalformedCallIsRefusedAndOtherClientsAreNotToldOfTheApi() throws IOException {
+        try (var client = new RawClient(broker.port())) {
+            for (var target : List.of("/a b", "/%", "opaque:x")) {
+                var response = client.call(
+                        new SchemaRegistryCallRequest().method("GET").target(target),
+                        0,
+                        SchemaRegistryCallResponse.class);
+                assertEquals(ErrorCode.INVALID_REQUEST.code(), response.errorCode(), target);
+            }
+            assertTrue(client.call(new ApiVersionsRequest(), 0, ApiVersionsResponse.class).apiKeys().stream()
+                    .noneMatch(api -> api.apiKey() == ApiKey.SCHEMA_REGISTRY_CALL.id()));
+        }
+    }
+
+    @Test
     void recordsAreConvertedWhereTheTopicHasASubject() throws IOException {
         var line = "{\"id\":7}\n";
         run(0, "schema register " + avro("orders-value", ID));
@@ -159,6 +200,7 @@ class SchemaCommandsIT {
         assertTrue(bytes.startsWith("\0"), bytes);
         assertEquals(bytes, runAs("elsewhere", "", 0, "consume orders"));
 
+        run(0, "topic create copies");
         runAs("admin", run(0, "consume orders --export"), 0, "produce copies --import");
         runAs("admin", "text\n", 0, "produce copies");
         assertEquals(bytes + "text\n", run(0, "consume copies", "--schema-registry cluster"));
