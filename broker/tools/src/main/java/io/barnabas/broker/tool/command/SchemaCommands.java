@@ -166,7 +166,8 @@ final class SchemaCommands {
                     .forEach(used -> err.println(Table.visible("It has the reference " + used.name() + "="
                             + used.subject() + "@" + used.version() + ".")));
         }
-        print(json, schema.text().stripTrailing());
+        // Other registries store carriage returns, which the output would escape.
+        print(json, schema.text().replace("\r\n", "\n").stripTrailing());
     }
 
     private static String describe(PublishedVersion found) {

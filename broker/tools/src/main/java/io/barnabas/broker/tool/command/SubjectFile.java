@@ -70,6 +70,9 @@ record SubjectFile(String subject, String file) {
     /** References are part of a schema's identity, so each of several files gets only those that it names. */
     SchemaDefinition read(Call call, List<SubjectReference> references) throws IOException {
         var text = file.equals("-") ? TextFile.read(call.streams().in(), "The standard input") : TextFile.read(file);
+        if (text.isBlank()) {
+            throw new IOException(Table.visible(file) + " is empty.");
+        }
         if (text.length() > SchemaSource.MAX_CHARS) {
             throw new IOException("A schema may have " + SchemaSource.MAX_CHARS + " characters.");
         }

@@ -138,6 +138,7 @@ class SchemaCommandsIT {
         run(0, check + " --allow-new", "would be the first version");
         run(1, "schema check --allow-new " + file("invalid.proto", "message {"), "could not be checked");
         run(1, "schema check --allow-new " + file("untyped.txt", "{}"), "--type");
+        run(1, "schema check --allow-new " + file("blank.avsc", "\n"), "blank.avsc is empty");
         run(1, check + " --allow-new --schema-registry " + broker.broker().schemaRegistryUrl());
     }
 
