@@ -64,7 +64,7 @@ final class DeferredAccess implements Authorizer {
         }
         var declared = handler.declaration();
         var rounds = new DecisionRounds(
-                context, declared.cost(), MissingDecision.lacksErrorField(context, request), retainedBytes);
+                context, task -> context.connection().resume(declared.cost(), task), MissingDecision.lacksErrorField(context, request), retainedBytes);
         if (access.isRepeatable()) {
             return rounds.untilDecided(
                             own -> access.enforce(handler, own, request).thenApply(ApiMessage.class::cast))
@@ -91,8 +91,8 @@ final class DeferredAccess implements Authorizer {
         });
     }
 
-    <T> CompletionStage<T> whenDecided(RequestContext context, Function<RequestContext, T> code) {
-        var rounds = new DecisionRounds(context, Cost.HIGH, false, 0);
+    <T> CompletionStage<T> whenDecided(RequestContext context, Executor threads, Function<RequestContext, T> code) {
+        var rounds = new DecisionRounds(context, threads, false, 0);
         return rounds.untilDecided(own -> CompletableFuture.completedFuture(code.apply(own)))
                 .whenComplete((result, failure) -> rounds.end());
     }
@@ -106,13 +106,13 @@ final class DeferredAccess implements Authorizer {
         private int roundsLeft = MOST_ROUNDS;
         private long waitingBytes;
 
-        DecisionRounds(RequestContext outer, Cost cost, boolean lacksErrorField, long retainedBytes) {
+        DecisionRounds(RequestContext outer, Executor threads, boolean lacksErrorField, long retainedBytes) {
             this.lacksErrorField = lacksErrorField;
             context = new RequestContext(
                     outer.connection(), outer.api(), outer.apiVersion(), outer.correlationId(), outer.clientId());
             decisions =
                     new RequestDecisions(authorizer.decisions, outer.principal().text(), of(outer));
-            threads = task -> outer.connection().resume(cost, task);
+            this.threads = threads;
             inProgress.put(new ContextIdentity(context), decisions);
             waitingBytes = retainedBytes + REQUEST_OVERHEAD_BYTES;
             waits.add(context.principal().text(), waitingBytes);

@@ -1,5 +1,8 @@
 package io.barnabas.broker.registry.rest;
 
+import io.barnabas.protocol.ApiException;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.registry.state.RegistryError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,8 +36,9 @@ record AuthenticatedCaller(RequestContext context, Executor quickThreads, Execut
     }
 
     @Override
-    public <T> CompletionStage<T> withPermissions(Function<RegistryPermissions, T> code) {
+    public <T> CompletionStage<T> withPermissions(Executor threads, Function<RegistryPermissions, T> code) {
         return CompletableFuture.completedStage(context)
-                .thenCompose(outer -> outer.whenDecided(decided -> code.apply(new AclPermissions(decided))));
+                .thenCompose(outer -> outer.whenDecided(threads, decided -> code.apply(new AclPermissions(decided)))).exceptionallyCompose(failure -> CompletableFuture.failedStage(CompletableFutures.unwrap(failure) instanceof ApiException undecided
+? RegistryError.UNAVAILABLE.exception("Your permissions cannot be checked now: " + undecided.getMessage()) : failure));
     }
 }

@@ -19,8 +19,8 @@ public interface RegistryCaller {
     /** For work that may take seconds. */
     Executor slowThreads();
 
-    /** Runs code that asks for permissions. It must have no effects, because it is repeated for an authorizer plugin. */
-    <T> CompletionStage<T> withPermissions(Function<RegistryPermissions, T> code);
+    /** Runs code that asks for permissions. It must have no effects, because it is repeated on these threads for a plugin. */
+    <T> CompletionStage<T> withPermissions(Executor threads, Function<RegistryPermissions, T> code);
 
     static RegistryCaller of(HttpUser user) {
         return new AuthenticatedCaller(user.context(), user.quickThreads(), user.slowThreads());
@@ -35,7 +35,7 @@ public interface RegistryCaller {
     record FixedCaller(String principal, RegistryPermissions permissions, Executor quickThreads, Executor slowThreads)
             implements RegistryCaller {
         @Override
-        public <T> CompletionStage<T> withPermissions(Function<RegistryPermissions, T> code) {
+        public <T> CompletionStage<T> withPermissions(Executor threads, Function<RegistryPermissions, T> code) {
             return CompletableFuture.completedStage(permissions).thenApply(code);
         }
     }

@@ -57,7 +57,7 @@ public final class RegistryService {
     }
 
     <T> CompletionStage<T> read(RegistryCaller caller, Executor threads, Function<RegistryView, T> query) {
-        return withCodes(store.current()).thenComposeAsync(image -> ask(caller, image, query), threads);
+        return withCodes(store.current()).thenComposeAsync(image -> ask(caller, threads, image, query), threads);
     }
 
     /** Answers a known id at once, even without a leader. For the hint, see {@link SchemaQueries#byId}. */
@@ -78,7 +78,7 @@ public final class RegistryService {
                         failure -> {
                             boolean isUnambiguous = image.contextsWithIds().equals(Set.of(hint.context()));
                             return isUnambiguous && hasCode(failure, RegistryError.NO_LEADER)
-                                    ? ask(caller, image, query)
+                                    ? ask(caller, caller.quickThreads(), image, query)
                                             .exceptionallyCompose(unknown -> CompletableFuture.failedStage(failure))
                                     : CompletableFuture.failedStage(failure);
                         },
@@ -92,7 +92,7 @@ public final class RegistryService {
 
     private <T> CompletionStage<T> readUnchanging(
             RegistryCaller caller, RegistryImage image, Function<RegistryView, T> query) {
-        return ask(caller, image, query)
+        return ask(caller, caller.quickThreads(), image, query)
                 .exceptionallyCompose(failure -> CompletableFutures.unwrap(failure) instanceof RegistryException
                         ? read(caller, caller.quickThreads(), query)
                         : CompletableFuture.failedStage(failure));
@@ -120,7 +120,7 @@ public final class RegistryService {
             long startNanos) {
         return store.current()
                 .thenComposeAsync(
-                        image -> caller.withPermissions(
+                        image -> caller.withPermissions(caller.slowThreads(), 
                                 permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))),
                         caller.slowThreads())
                 .thenCompose(prepared -> prepared.records().isEmpty()
@@ -138,8 +138,8 @@ public final class RegistryService {
                 });
     }
 
-    private <T> CompletionStage<T> ask(RegistryCaller caller, RegistryImage image, Function<RegistryView, T> query) {
-        return caller.withPermissions(permissions -> query.apply(view(caller, image, permissions, newWork())));
+    private <T> CompletionStage<T> ask(RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {
+        return caller.withPermissions(threads, permissions -> query.apply(view(caller, image, permissions, newWork())));
     }
 
     private RequestWork newWork() {
