@@ -64,7 +64,10 @@ final class DeferredAccess implements Authorizer {
         }
         var declared = handler.declaration();
         var rounds = new DecisionRounds(
-                context, task -> context.connection().resume(declared.cost(), task), MissingDecision.lacksErrorField(context, request), retainedBytes);
+                context,
+                task -> context.connection().resume(declared.cost(), task),
+                MissingDecision.lacksErrorField(context, request),
+                retainedBytes);
         if (access.isRepeatable()) {
             return rounds.untilDecided(
                             own -> access.enforce(handler, own, request).thenApply(ApiMessage.class::cast))

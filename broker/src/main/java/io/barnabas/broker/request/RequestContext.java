@@ -164,10 +164,12 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      *
      * @param code asks the context that it gets. It may be repeated after a refusal, so it must have no effect then
      */
-    public <T> CompletionStage<T> whenDecided(Function<RequestContext, T> code) { return whenDecided(task -> connection.resume(Cost.HIGH, task), code); }
+    public <T> CompletionStage<T> whenDecided(Function<RequestContext, T> code) {
+        return whenDecided(task -> connection.resume(Cost.HIGH, task), code);
+    }
 
-/** The same, but the code is repeated on these threads. */
-public <T> CompletionStage<T> whenDecided(Executor threads, Function<RequestContext, T> code) {
+    /** The same, but the code is repeated on these threads. */
+    public <T> CompletionStage<T> whenDecided(Executor threads, Function<RequestContext, T> code) {
         return connection.authorizer() instanceof DeferredAccess deferred
                 ? deferred.whenDecided(this, threads, code)
                 : CompletableFuture.completedFuture(code.apply(this));

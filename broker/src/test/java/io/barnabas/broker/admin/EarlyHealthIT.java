@@ -1,7 +1,5 @@
 package io.barnabas.broker.admin;
 
-import io.barnabas.broker.network.loop.IoThread;
-import io.barnabas.storage.testing.Wait;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -11,10 +9,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.network.loop.IoThread;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,27 +70,30 @@ class EarlyHealthIT {
     }
 
     @Test
-void theChecksAnswerWhileAllIoThreadsAreStalled() throws Exception {
-var earlier = Thread.getAllStackTraces().keySet();
-var released = new CompletableFuture<Void>();
-try (var pages = new AdminPages()) {
-var broker = TestBroker.start(home, Map.of("admin.listeners", AdminPages.ANY_PORT));
-try {
-for (var thread : Thread.getAllStackTraces().keySet()) {
-if (thread instanceof IoThread io && !earlier.contains(thread)) {
-Wait.until(() -> io.loop() != null);
-io.loop().execute(released::join);
-}
-}
-assertTrue(pages.await("/healthz", 503).contains("have not answered"));
-assertEquals("ready\n", pages.await("/readyz", 200));
-released.complete(null);
-assertEquals("ok\n", pages.await("/healthz", 200));
-} finally { released.complete(null); broker.close(); }
-}
-}
+    void theChecksAnswerWhileAllIoThreadsAreStalled() throws Exception {
+        var earlier = Thread.getAllStackTraces().keySet();
+        var released = new CompletableFuture<Void>();
+        try (var pages = new AdminPages()) {
+            var broker = TestBroker.start(home, Map.of("admin.listeners", AdminPages.ANY_PORT));
+            try {
+                for (var thread : Thread.getAllStackTraces().keySet()) {
+                    if (thread instanceof IoThread io && !earlier.contains(thread)) {
+                        Wait.until(() -> io.loop() != null);
+                        io.loop().execute(released::join);
+                    }
+                }
+                assertTrue(pages.await("/healthz", 503).contains("have not answered"));
+                assertEquals("ready\n", pages.await("/readyz", 200));
+                released.complete(null);
+                assertEquals("ok\n", pages.await("/healthz", 200));
+            } finally {
+                released.complete(null);
+                broker.close();
+            }
+        }
+    }
 
-private static CompletableFuture<TestBroker> startSoon(Path directory, Map<String, String> settings) {
+    private static CompletableFuture<TestBroker> startSoon(Path directory, Map<String, String> settings) {
         var broker = new CompletableFuture<TestBroker>();
         var thread = new Thread(() -> {
             try {

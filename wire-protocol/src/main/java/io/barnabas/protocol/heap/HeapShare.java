@@ -38,7 +38,7 @@ public enum HeapShare {
 
     FETCH_SESSIONS(Use.POOL, 2),
     SHARE_SESSIONS(Use.POOL, 2),
-    /** Requests and responses on the admin port. */
+    /** Requests and responses on the admin port, which leaves three quarters to the schema registry if that is on. */
     ADMIN_HTTP(Use.POOL, 6.25),
     TIER_INDEXES(Use.POOL, 1.6),
     REBALANCE_HISTORY(Use.POOL, 1.6),

@@ -48,8 +48,7 @@ final class HttpEventLoop {
                 .setAllocator(HEAP)
                 .setRecvByteBufAllocator(
                         new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
-        tls.ifPresent(context -> HttpsHandshakeTasks.addTls(
-                channel.pipeline(), context, service.threads().of(seat.holder())));
+        tls.ifPresent(context -> HttpsHandshakeTasks.addTls(channel.pipeline(), context, service.threads(), seat));
         channel.pipeline()
                 .addLast(new HttpResponseEncoder(), new HttpConnection(channel, service, seat, requestMemory));
         loop.register(channel).addListener(registration -> {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,6 +58,8 @@ final class HttpSeats {
         private Phase phase = Phase.TRANSFERRING;
         private long sinceNanos = nanoTime.getAsLong();
 
+        private OptionalLong pausedAtNanos = OptionalLong.empty();
+
         private Seat(String holder) {
             this.holder = holder;
         }
@@ -70,9 +73,28 @@ final class HttpSeats {
         boolean begin(Phase next) {
             synchronized (HttpSeats.this) {
                 phase = next;
-                sinceNanos = nanoTime.getAsLong();
+                sinceNanos = pausedAtNanos.orElseGet(nanoTime);
                 return !eviction.isDone();
             }
+        }
+
+        /** The time until {@link #resumeClock} does not count, because the client waits for the server. */
+        void pauseClock() {
+            synchronized (HttpSeats.this) {
+                pausedAtNanos = OptionalLong.of(pausedAtNanos.orElseGet(nanoTime));
+            }
+        }
+
+        void resumeClock() {
+            synchronized (HttpSeats.this) {
+                long now = nanoTime.getAsLong();
+                sinceNanos = now - waitedNanos(now);
+                pausedAtNanos = OptionalLong.empty();
+            }
+        }
+
+        private long waitedNanos(long now) {
+            return pausedAtNanos.orElse(now) - sinceNanos;
         }
 
         String holder() {
@@ -163,7 +185,7 @@ final class HttpSeats {
         candidates.stream()
                 .filter(seat -> counts.get(seat.holder) == most && !hasGrace(seat, now))
                 .max(Comparator.<Seat, Boolean>comparing(seat -> seat.phase == Phase.IDLE)
-                        .thenComparingLong(seat -> now - seat.sinceNanos))
+                        .thenComparingLong(seat -> seat.waitedNanos(now)))
                 .ifPresent(seat -> {
                     if (seat.phase != Phase.IDLE) {
                         floodingHolder = seat.holder;
@@ -175,7 +197,7 @@ final class HttpSeats {
 
     private boolean hasGrace(Seat seat, long now) {
         boolean floods = seat.holder.equals(floodingHolder) && now - floodSeenNanos < WITHOUT_GRACE_NANOS;
-        return now - seat.sinceNanos < limits.graceNanos()
+        return seat.waitedNanos(now) < limits.graceNanos()
                 && (seat.phase == Phase.IDLE ? limits.servesApplications() : !floods);
     }
 
@@ -184,7 +206,7 @@ final class HttpSeats {
         long now = nanoTime.getAsLong();
         for (var seat : taken) {
             if (seat.phase != Phase.COMPUTING
-                    && now - seat.sinceNanos > (seat.phase == Phase.TRANSFERRING ? SLOW_NANOS : IDLE_NANOS)) {
+                    && seat.waitedNanos(now) > (seat.phase == Phase.TRANSFERRING ? SLOW_NANOS : IDLE_NANOS)) {
                 seat.evict();
             }
         }

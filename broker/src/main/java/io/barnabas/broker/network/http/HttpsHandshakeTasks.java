@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.SSLContext;
 
+import io.barnabas.broker.http.FairThreads;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -16,18 +17,20 @@ import io.netty.handler.ssl.SslHandler;
  */
 final class HttpsHandshakeTasks extends ChannelOutboundHandlerAdapter implements Executor {
     private final ChannelPipeline pipeline;
-    private final Executor threads;
+    private final FairThreads threads;
+    private final HttpSeats.Seat seat;
     private final AtomicInteger running = new AtomicInteger();
 
-    private HttpsHandshakeTasks(ChannelPipeline pipeline, Executor threads) {
+    private HttpsHandshakeTasks(ChannelPipeline pipeline, FairThreads threads, HttpSeats.Seat seat) {
         this.pipeline = pipeline;
         this.threads = threads;
+        this.seat = seat;
     }
 
-    static void addTls(ChannelPipeline pipeline, SSLContext context, Executor threads) {
+    static void addTls(ChannelPipeline pipeline, SSLContext context, FairThreads threads, HttpSeats.Seat seat) {
         var engine = context.createSSLEngine();
         engine.setUseClientMode(false);
-        var tasks = new HttpsHandshakeTasks(pipeline, threads);
+        var tasks = new HttpsHandshakeTasks(pipeline, threads, seat);
         var tls = new SslHandler(engine, tasks);
         // HttpSeats limits the time, and the connection that it evicts must be gone at once.
         tls.setHandshakeTimeoutMillis(0);
@@ -38,7 +41,9 @@ final class HttpsHandshakeTasks extends ChannelOutboundHandlerAdapter implements
     @Override
     public void execute(Runnable task) {
         running.incrementAndGet();
-        threads.execute(() -> {
+        seat.pauseClock();
+        threads.of(seat.holder()).execute(() -> {
+            seat.resumeClock();
             if (pipeline.channel().isActive()) {
                 task.run();
             }

@@ -111,7 +111,8 @@ public final class RegistryEndpoint implements AutoCloseable {
     public CompletionStage<HttpReply> answer(HttpCall call, RequestContext context) {
         var user = threads.userOf(context);
         return CompletableFuture.completedFuture(call)
-                .thenComposeAsync(same -> answer(routes.match(call), user), user.quickThreads())
+                .thenApply(routes::match)
+                .thenComposeAsync(match -> answer(match, user), user.quickThreads())
                 .exceptionally(failure -> routes.failure(call, failure));
     }
 
@@ -133,6 +134,7 @@ public final class RegistryEndpoint implements AutoCloseable {
 
     @Override
     public void close() {
+        routes.suspend("The broker is shutting down.");
         server.close();
         threads.slow().close();
         if (principals != null) {

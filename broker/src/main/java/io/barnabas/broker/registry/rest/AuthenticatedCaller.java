@@ -1,16 +1,16 @@
 package io.barnabas.broker.registry.rest;
 
-import io.barnabas.protocol.ApiException;
-import io.barnabas.broker.job.CompletableFutures;
-import io.barnabas.broker.registry.state.RegistryError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.registry.rules.RegistryPermissions;
+import io.barnabas.broker.registry.state.RegistryError;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.acl.AclOperation;
 
 /** A caller whose permissions the broker's authorizer decides. */
@@ -38,7 +38,11 @@ record AuthenticatedCaller(RequestContext context, Executor quickThreads, Execut
     @Override
     public <T> CompletionStage<T> withPermissions(Executor threads, Function<RegistryPermissions, T> code) {
         return CompletableFuture.completedStage(context)
-                .thenCompose(outer -> outer.whenDecided(threads, decided -> code.apply(new AclPermissions(decided)))).exceptionallyCompose(failure -> CompletableFuture.failedStage(CompletableFutures.unwrap(failure) instanceof ApiException undecided
-? RegistryError.UNAVAILABLE.exception("Your permissions cannot be checked now: " + undecided.getMessage()) : failure));
+                .thenCompose(outer -> outer.whenDecided(threads, decided -> code.apply(new AclPermissions(decided))))
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                        CompletableFutures.unwrap(failure) instanceof ApiException undecided
+                                ? RegistryError.UNAVAILABLE.exception(
+                                        "Your permissions cannot be checked now: " + undecided.getMessage())
+                                : failure));
     }
 }

@@ -120,7 +120,8 @@ public final class RegistryService {
             long startNanos) {
         return store.current()
                 .thenComposeAsync(
-                        image -> caller.withPermissions(caller.slowThreads(), 
+                        image -> caller.withPermissions(
+                                caller.slowThreads(),
                                 permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))),
                         caller.slowThreads())
                 .thenCompose(prepared -> prepared.records().isEmpty()
@@ -138,7 +139,8 @@ public final class RegistryService {
                 });
     }
 
-    private <T> CompletionStage<T> ask(RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {
+    private <T> CompletionStage<T> ask(
+            RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {
         return caller.withPermissions(threads, permissions -> query.apply(view(caller, image, permissions, newWork())));
     }
 

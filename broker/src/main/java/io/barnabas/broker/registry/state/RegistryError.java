@@ -3,7 +3,7 @@ package io.barnabas.broker.registry.state;
 /** The error codes of the registry's API. */
 public enum RegistryError {
     BAD_REQUEST(400),
-UNAVAILABLE(503),
+    UNAVAILABLE(503),
     FORBIDDEN(40301),
     SUBJECT_NOT_FOUND(40401),
     VERSION_NOT_FOUND(40402),

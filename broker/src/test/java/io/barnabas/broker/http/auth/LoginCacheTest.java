@@ -1,11 +1,14 @@
 package io.barnabas.broker.http.auth;
 
-import io.barnabas.broker.request.ClientPrincipal;
-import java.util.concurrent.CompletableFuture;
 import java.net.InetAddress;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.barnabas.broker.request.ClientPrincipal;
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,7 +25,12 @@ class LoginCacheTest {
 
     /** Whether the cache has asked for this check. */
     private boolean checks(String proof, CompletableFuture<Optional<ProvenLogin>> check) {
-        return cache.get(CLIENT, proof, () -> check).equals(check);
+        var isAsked = new AtomicBoolean();
+        var unused = cache.get(CLIENT, proof, () -> {
+            isAsked.set(true);
+            return check;
+        });
+        return isAsked.get();
     }
 
     @Test

@@ -1,42 +1,42 @@
 package io.barnabas.broker.registry.endpoint;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Base64;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.net.http.HttpClient;
-import io.barnabas.broker.network.http.HttpLimits;
-import io.barnabas.broker.http.HttpReply;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import io.barnabas.broker.http.HttpRoute;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import io.barnabas.metadata.image.MetadataImage;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.barnabas.broker.security.sasl.SaslListeners;
 import java.util.Set;
-import java.net.Socket;
-import java.util.stream.Stream;
-import io.barnabas.broker.telemetry.Telemetry;
-import org.junit.jupiter.api.Test;
-import io.barnabas.broker.testing.TestBroker;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.http.HttpReply;
+import io.barnabas.broker.http.HttpRoute;
+import io.barnabas.broker.network.http.HttpLimits;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.security.sasl.SaslListeners;
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.storage.testing.Wait;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.barnabas.broker.request.Authorizer;
-import io.barnabas.broker.request.ResourceType;
-import io.barnabas.protocol.acl.AclOperation;
 
 /** The shares of principals, with the smallest limits. The clock stands still unless a test moves it. */
 class RegistryEndpointTest {
@@ -56,19 +56,29 @@ class RegistryEndpointTest {
                 "listeners", "PLAINTEXT://127.0.0.1:0,USERS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "sasl.enabled.mechanisms", "PLAIN",
-                "listener.name.users.plain.sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=secret user_bob=secret;",
+                "listener.name.users.plain.sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=secret user_bob=secret;",
                 "schema.registry.allow.anonymous", "true",
                 "schema.registry.listeners", "http://127.0.0.1:0"));
         logins = SaslListeners.of(config, new Telemetry(), nowMs::get);
         endpoint = new RegistryEndpoint(config, LIMITS, nowMs::get);
         endpoint.bind(Optional.empty());
-        assertEquals(503, status(send("GET /who", as("ann"))), "A client must not take a starting registry for an empty one");
-        endpoint.serve(logins, Authorizer.ALLOW_ALL, () -> MetadataImage.EMPTY, (routes, login) -> routes
-                .add(new HttpRoute<>("GET", "/who", login, HttpRoute.NO_BODY, (call, user) -> CompletableFuture.completedFuture(HttpReply.text(200, user.context().principal().text()))))
-                .add(new HttpRoute<>("POST", "/check", login, 10, (call, user) -> {
-                    checks.incrementAndGet();
-                    return CompletableFuture.supplyAsync(checked::join, user.slowThreads());
-                })));
+        assertEquals(
+                503,
+                status(send("GET /who", as("ann"))),
+                "A client must not take a starting registry for an empty one");
+        endpoint.serve(
+                logins, Authorizer.ALLOW_ALL, () -> MetadataImage.EMPTY, (routes, login) -> routes.add(new HttpRoute<>(
+                                "GET",
+                                "/who",
+                                login,
+                                HttpRoute.NO_BODY,
+                                (call, user) -> CompletableFuture.completedFuture(HttpReply.text(
+                                        200, user.context().principal().text()))))
+                        .add(new HttpRoute<>("POST", "/check", login, 10, (call, user) -> {
+                            checks.incrementAndGet();
+                            return CompletableFuture.supplyAsync(checked::join, user.slowThreads());
+                        })));
     }
 
     @AfterEach
@@ -86,10 +96,13 @@ class RegistryEndpointTest {
     }
 
     private Socket send(String request, String... headers) throws IOException {
-        var socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(endpoint.url()).getPort());
+        var socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(endpoint.url()).getPort());
         sockets.add(socket);
         socket.setSoTimeout(60_000);
-        socket.getOutputStream().write((request + " HTTP/1.1\r\nConnection: close\r\n" + String.join("\r\n", headers) + "\r\n\r\n").getBytes(UTF_8));
+        socket.getOutputStream()
+                .write((request + " HTTP/1.1\r\nConnection: close\r\n" + String.join("\r\n", headers) + "\r\n\r\n")
+                        .getBytes(UTF_8));
         return socket;
     }
 
@@ -107,8 +120,13 @@ class RegistryEndpointTest {
     void aThousandClientsOfOneUserAreAllServedAfterOneLogin() {
         var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         // Unlike GET, the client does not repeat this after a reset.
-        var request = HttpRequest.newBuilder(URI.create(endpoint.url() + "/check")).headers(as("ann").split(": ", 2)).POST(HttpRequest.BodyPublishers.ofString("{}")).build();
-        var responses = Stream.generate(() -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding())).limit(1_000).toList();
+        var request = HttpRequest.newBuilder(URI.create(endpoint.url() + "/check"))
+                .headers(as("ann").split(": ", 2))
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build();
+        var responses = Stream.generate(() -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding()))
+                .limit(1_000)
+                .toList();
         Wait.until(() -> checks.get() == LIMITS.connections() * 3 / 4);
         checked.complete(HttpReply.text(200, ""));
         responses.forEach(response -> assertEquals(200, response.join().statusCode()));
@@ -162,7 +180,13 @@ class RegistryEndpointTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"400, GET /%zz, A: b", "401, GET /who, Authorization: Basic !", "404, GET /other, A: b", "405, PUT /who, A: b", "413, POST /check, Content-Length: 11"})
+    @CsvSource({
+        "400, GET /%zz, A: b",
+        "401, GET /who, Authorization: Basic !",
+        "404, GET /other, A: b",
+        "405, PUT /who, A: b",
+        "413, POST /check, Content-Length: 11"
+    })
     void errorsAreTheRegistrysJson(int code, String request, String header) throws IOException {
         var text = response(send(request, header));
         assertTrue(text.startsWith("HTTP/1.1 " + code), text);

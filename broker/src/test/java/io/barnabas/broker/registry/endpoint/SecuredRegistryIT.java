@@ -1,34 +1,25 @@
 package io.barnabas.broker.registry.endpoint;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import java.util.Base64;
-import org.jose4j.base64url.Base64Url;
-import org.junit.jupiter.api.BeforeAll;
-import io.barnabas.broker.Broker;
-import io.barnabas.broker.BrokerStartException;
-import java.nio.file.Files;
-import java.util.HashMap;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import io.barnabas.broker.client.security.KeyStores;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.barnabas.broker.client.security.SecuritySettings;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+
+import io.barnabas.broker.Broker;
+import io.barnabas.broker.BrokerStartException;
+import io.barnabas.broker.client.security.KeyStores;
+import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.testing.TestAuthority;
-import io.barnabas.broker.testing.TestBroker;
-import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.barnabas.broker.testing.TestAuthority.Format;
+import io.barnabas.broker.testing.TestBroker;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -42,6 +33,17 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jose4j.base64url.Base64Url;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The registry of a broker with TLS, logins and ACLs. Each user may write the topic of the same name. */
 class SecuredRegistryIT {
@@ -60,7 +62,8 @@ class SecuredRegistryIT {
                 "listeners", "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,CONTROLLER:PLAINTEXT",
                 "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN,OAUTHBEARER",
-                "listener.name.clients.plain.sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required user_plain=secret;",
+                "listener.name.clients.plain.sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required user_plain=secret;",
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users", "User:ANONYMOUS",
                 "ssl.principal.mapping.rules", "RULE:^CN=(\\w+)$/$1/",
@@ -81,11 +84,15 @@ class SecuredRegistryIT {
     }
 
     private static AclBinding mayWrite(String user, String topic, String host) {
-        return new AclBinding(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL), new AccessControlEntry("User:" + user, host, AclOperation.WRITE, AclPermissionType.ALLOW));
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, host, AclOperation.WRITE, AclPermissionType.ALLOW));
     }
 
     private static HttpClient client(Map<String, String> keys) throws Exception {
-        return HttpClient.newBuilder().sslContext(KeyStores.httpsContext(SecuritySettings.of(keys))).build();
+        return HttpClient.newBuilder()
+                .sslContext(KeyStores.httpsContext(SecuritySettings.of(keys)))
+                .build();
     }
 
     private static String basic(String login) {
@@ -100,10 +107,14 @@ class SecuredRegistryIT {
     /** The schema is larger than a TLS record. */
     private static int register(HttpClient client, String topic, String... headers) throws Exception {
         var schema = "{\\\"type\\\":\\\"string\\\",\\\"note\\\":\\\"" + "x".repeat(40_000) + "\\\"}";
-        var request = HttpRequest.newBuilder(URI.create(broker.broker().schemaRegistryUrl() + "/subjects/" + topic + "-value/versions"))
+        var request = HttpRequest.newBuilder(
+                        URI.create(broker.broker().schemaRegistryUrl() + "/subjects/" + topic + "-value/versions"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString("{\"schema\":\"" + schema + "\"}"));
-        return client.send((headers.length == 0 ? request : request.headers(headers)).build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+        return client.send(
+                        (headers.length == 0 ? request : request.headers(headers)).build(),
+                        HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     @Test
@@ -155,7 +166,11 @@ class SecuredRegistryIT {
 
     @Test
     void aTakenPortStopsTheStartBeforeTheDiskIsTouched(@TempDir Path dir) {
-        var taken = Map.of("schema.registry.listeners", broker.broker().schemaRegistryUrl().replace("https", "http"), "log.dirs", dir.resolve("data").toString());
+        var taken = Map.of(
+                "schema.registry.listeners",
+                broker.broker().schemaRegistryUrl().replace("https", "http"),
+                "log.dirs",
+                dir.resolve("data").toString());
         var failure = assertThrows(BrokerStartException.class, () -> Broker.start(TestBroker.config(taken), () -> {}));
         assertTrue(failure.getMessage().contains("change schema.registry.listeners"), failure.getMessage());
         assertFalse(Files.exists(dir.resolve("data")));
