@@ -1,5 +1,5 @@
-// The npm clients of SchemaClientsIT. Prints the URL of its server, which is a registry and has two more paths:
-// GET /samples has what the clients serialized, and POST /samples/NAME has a client deserialize the body.
+// The npm clients of SchemaClientsIT. The argument is the URL of the registry. The call "samples" returns what the
+// clients serialized, and "check" has a client deserialize a value and compare it with its sample.
 import {create, createFileRegistry, fromJson} from '@bufbuild/protobuf';
 import {FileDescriptorProtoSchema, file_google_protobuf_timestamp} from '@bufbuild/protobuf/wkt';
 // The index of this package would load its clients for the key services of clouds.
@@ -13,50 +13,10 @@ import {SchemaRegistry} from '@kafkajs/confluent-schema-registry';
 import avsc from 'avsc';
 import Long from 'long';
 import assert from 'node:assert/strict';
-import {randomUUID} from 'node:crypto';
-import {once} from 'node:events';
-import {createServer} from 'node:http';
-import {buffer} from 'node:stream/consumers';
+import {serve} from './driver-loop.js';
 
-const schemas = [];
+const url = process.argv[2];
 const samples = [];
-
-// This registry is a stand-in. A subject has one version, and a schema is returned as it came, whereas a real
-// registry checks it and converts Protobuf between text and descriptor.
-function registry(method, [root, name, last], body) {
-  if (root === 'schemas') {
-    return schemas.find(each => String(name === 'guids' ? each.guid : each.id) === last);
-  }
-  if (root === 'subjects') {
-    if (method === 'POST' && last === 'versions' && !schemas.some(each => each.subject === name)) {
-      schemas.push({...JSON.parse(body), subject: name, version: 1, id: schemas.length + 1, guid: randomUUID()});
-    }
-    return schemas.find(each => each.subject === name);
-  }
-  return method === 'PUT' ? JSON.parse(body) : undefined;
-}
-
-async function sample(name, body) {
-  if (!name) {
-    return samples;
-  }
-  try {
-    await samples.find(each => each.name === name).check(body);
-    return 'same';
-  } catch (error) {
-    return error.message;
-  }
-}
-
-const server = createServer(async (request, response) => {
-  const path = request.url.split('?')[0].split('/').slice(1).map(decodeURIComponent);
-  const body = await buffer(request);
-  const answer = path[0] === 'samples' ? await sample(path[1], body) : registry(request.method, path, body);
-  response.writeHead(answer ? 200 : 404, {'content-type': 'application/vnd.schemaregistry.v1+json'});
-  response.end(JSON.stringify(answer ?? {error_code: 40401, message: 'Not found'}));
-});
-await once(server.listen(0, '127.0.0.1'), 'listening');
-const url = `http://127.0.0.1:${server.address().port}`;
 
 // A double cannot hold this number.
 const BIG = -9007199254740993n;
@@ -227,5 +187,7 @@ await avro();
 await jsonSchema();
 await protobufOfConfluent();
 await protobufOfKafkaJs();
-console.log(url);
-process.stdin.on('end', () => process.exit()).resume();
+await serve(() => samples, {
+  samples: async all => all,
+  check: (all, {name, value}) => all.find(each => each.name === name).check(Buffer.from(value, 'base64')).then(() => 'same'),
+});

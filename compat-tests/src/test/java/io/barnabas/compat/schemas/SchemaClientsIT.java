@@ -1,10 +1,6 @@
-package io.barnabas.compat.clients;
+package io.barnabas.compat.schemas;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.cluster.Extras;
 import io.barnabas.compat.releases.Build;
 import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -34,51 +28,38 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * {@code barnabas consume} and {@code produce} agree with the npm registry clients of Confluent and KafkaJS. The samples
- * and a stand-in for the registry are in {@code schema-clients.js}.
+ * are in {@code schema-clients.js}.
  */
 @Tag("long")
-@Tag("suite-tools")
+@Tag("suite-schemas")
 class SchemaClientsIT {
-    private static final Path NODE = Path.of("src/test/node");
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     static Path folder;
 
-    private static ChildBroker broker;
-    private static Process script;
+    private static RegistryNodes broker;
+    private static ClientDriver script;
     private static String url;
     private static JsonNode samples;
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(TestProcesses.run("sh", "-c", "command -v node").code() == 0, "Node.js is not installed");
-        if (!Files.isDirectory(NODE.resolve("node_modules"))) {
-            TestProcesses.succeed(
-                    new ProcessBuilder("npm", "ci", "--silent", "--no-audit", "--no-fund", "--ignore-scripts")
-                            .directory(NODE.toFile()));
-        }
-        var errors = folder.resolve("node.log");
-        var node = new ProcessBuilder("node", "schema-clients.js")
-                .directory(NODE.toFile())
-                .redirectError(errors.toFile());
-        node.environment().put("no_proxy", "127.0.0.1");
-        script = TestProcesses.start(node);
-        broker = ChildBroker.startedForLittleWork(Product.BARNABAS, folder.resolve("broker"), Map.of());
-        url = script.inputReader(UTF_8).readLine();
-        assertNotNull(url, Files.readString(errors));
-        samples = ask(HttpRequest.newBuilder(URI.create(url + "/samples")));
+        var node = StockClient.node("schema-clients.js");
+        broker = RegistryNodes.start(folder, 1, Extras.NONE, Map.of());
+        url = broker.urls().get(0);
+        node.command().add(url);
+        script = ClientDriver.start(node, folder.resolve("node.log"));
+        samples = script.call("samples", Map.of());
     }
 
     @AfterAll
     static void stop() {
         if (script != null) {
-            script.destroy();
+            script.close();
         }
         if (broker != null) {
             broker.close();
@@ -122,9 +103,10 @@ class SchemaClientsIT {
 
         TestProcesses.succeed(produce);
 
-        var check = HttpRequest.newBuilder(URI.create(url + "/samples/" + name))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(firstValue(name)));
-        assertEquals("same", ask(check).asText());
+        assertEquals(
+                "same",
+                script.call("check", Map.of("name", name, "value", firstValue(name)))
+                        .asText());
     }
 
     private static byte[] firstValue(String topic) {
@@ -136,20 +118,15 @@ class SchemaClientsIT {
     }
 
     private static Map<String, Object> settings() {
-        return Map.of("bootstrap.servers", broker.bootstrapServers(), "fetch.max.wait.ms", "10");
-    }
-
-    private static JsonNode ask(HttpRequest.Builder request) throws IOException, InterruptedException {
-        var answer = HttpClient.newHttpClient()
-                .send(request.timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofString());
-        return new ObjectMapper().readTree(answer.body());
+        return Map.of("bootstrap.servers", broker.cluster().bootstrapServers(), "fetch.max.wait.ms", "10");
     }
 
     private static ProcessBuilder command(String... words) throws IOException {
         var command = new ProcessBuilder(
                 Build.in(Build.SOURCES).distribution().resolve("bin/barnabas").toString());
         command.command().addAll(List.of(words));
-        command.command().addAll(List.of("--bootstrap-server", broker.bootstrapServers(), "--schema-registry", url));
+        command.command()
+                .addAll(List.of("--bootstrap-server", broker.cluster().bootstrapServers(), "--schema-registry", url));
         return command;
     }
 }
