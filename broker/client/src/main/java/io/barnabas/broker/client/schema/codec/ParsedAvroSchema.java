@@ -12,6 +12,7 @@ import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
 import io.barnabas.broker.client.schema.codec.compatibility.AvroCompatibility;
 import org.apache.avro.Schema;
+import org.apache.avro.util.SchemaResolver;
 
 /** An Avro schema in a registry. */
 final class ParsedAvroSchema implements ParsedSchema {
@@ -21,6 +22,10 @@ final class ParsedAvroSchema implements ParsedSchema {
     ParsedAvroSchema(SchemaSource source, boolean isNew) throws IOException {
         var parser = AvroSchemas.parserWithReferences(source);
         var referenced = parser.getTypes();
+        // Avro's own message would name a placeholder.
+        if (source.text().strip().startsWith("\"") && SchemaResolver.isUnresolvedSchema(parser.parseInternal(source.text()))) {
+            throw new IOException("there is no type " + source.text().strip());
+        }
         schema = parser.parse(source.text());
         referencedTypes = List.copyOf(referenced.values());
         if (isNew) {

@@ -22,7 +22,8 @@ final class AlternativeLikeness {
             List<JsonAlternative> readers, JsonAlternative writer, CheckBudget budget) {
         var labels = labelsOf(writer);
         var names = writer.propertyNames();
-        var scored = new ArrayList<ScoredAlternative>();
+        var required = writer.required();
+var scored = new ArrayList<ScoredAlternative>();
         for (var reader : readers) {
             budget.spend(10 * reader.weight());
             long score = LABEL_SCORE
@@ -30,7 +31,8 @@ final class AlternativeLikeness {
             for (var name : reader.propertyNames()) {
                 score += names.contains(name) ? 2 : -1;
             }
-            scored.add(new ScoredAlternative(reader, score));
+            score -= reader.required().stream().filter(name -> !required.contains(name)).count();
+scored.add(new ScoredAlternative(reader, score));
         }
         scored.sort(Comparator.comparingLong(ScoredAlternative::score).reversed());
         return scored.stream().map(ScoredAlternative::alternative);

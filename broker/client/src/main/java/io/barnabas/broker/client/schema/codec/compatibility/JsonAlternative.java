@@ -24,6 +24,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 record JsonAlternative(Set<JsonKind> kinds, List<JsonSubschema> parts, List<BranchChoice> choices) {
     static final JsonAlternative ANYTHING = new JsonAlternative(JsonKind.ALL, List.of(), List.of());
 
+    private static final int BRANCHES_PER_STEP = 50;
+
     record BranchChoice(JsonSubschema owner, int index) {
         Stream<JsonSubschema> others() {
             var branches = owner.list("oneOf");
@@ -36,8 +38,13 @@ record JsonAlternative(Set<JsonKind> kinds, List<JsonSubschema> parts, List<Bran
                 JsonKind.common(kinds, other.kinds), union(parts, other.parts), union(choices, other.choices));
     }
 
+    /** Also drops what only led here, so that a definition is the same alternative from wherever it is referred to. */
     JsonAlternative only(JsonKind kind) {
-        return new JsonAlternative(Set.of(kind), parts, choices);
+        boolean needsStructure = !list("unevaluatedProperties").isEmpty() || !list("unevaluatedItems").isEmpty();
+        return new JsonAlternative(
+                Set.of(kind),
+                needsStructure ? parts : parts.stream().filter(JsonSubschema::hasOwnConstraints).toList(),
+                choices.stream().filter(choice -> choice.others().anyMatch(other -> other.kinds.contains(kind))).toList());
     }
 
     List<JsonSubschema> list(String keyword) {
@@ -90,6 +97,9 @@ record JsonAlternative(Set<JsonKind> kinds, List<JsonSubschema> parts, List<Bran
         long weight = 1;
         for (var part : parts) {
             weight += part.weight();
+        }
+        for (var choice : choices) {
+            weight += choice.owner.list("oneOf").size() / BRANCHES_PER_STEP;
         }
         return weight;
     }

@@ -23,6 +23,8 @@ final class JsonRefIndex {
     /** Each relative address copies its base. */
     private static final int MAX_ADDRESS_CHARS = 8 << 20;
 
+private static final int MAX_CHARS_PER_ADDRESS = 2_000;
+
     private static final Set<String> DATA = Set.of("enum", "const", "default", "examples");
     private static final Set<String> SCHEMAS_BY_NAME =
             Set.of("properties", "patternProperties", "definitions", "$defs", "dependencies", "dependentSchemas");
@@ -143,7 +145,7 @@ final class JsonRefIndex {
 
     private String resolve(String base, String address) {
         addressChars += base.length() + address.length();
-        if (addressChars > MAX_ADDRESS_CHARS || address.length() > 2_000) {
+        if (addressChars > MAX_ADDRESS_CHARS || address.length() > MAX_CHARS_PER_ADDRESS) {
             throw new SchemaException("The addresses in the schema are too long.");
         }
         try {

@@ -63,13 +63,14 @@ final class JsonSchemaCompatibility {
                     missing.add(kind);
                 } else if (kind.isScalar() && values.isPresent()) {
                     values.get().forEach(value -> compareValue(pair, writer, value, verdict));
-                } else if (candidates.size() == 1) {
+                } else if (kind.isScalar() && candidates.size() == 1) {
                     compareAlternatives(new JsonPair.AlternativePair(candidates.get(0), writer, kind), verdict);
                 } else {
-                    verdict.requireAny(
+                    var written = writer.only(kind);
+verdict.requireAny(
                             "",
                             AlternativeLikeness.closestFirst(candidates, writer, context.budget())
-                                    .<JsonPair>map(reader -> new JsonPair.AlternativePair(reader, writer, kind))
+                                    .<JsonPair>map(reader -> new JsonPair.AlternativePair(reader.only(kind), written, kind))
                                     .toList());
                 }
             }

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 final class JsonSubschema {
     static final List<String> REFS = List.of("$ref", "$dynamicRef", "$recursiveRef");
     static final List<String> DEPENDENCIES = List.of("dependencies", "dependentRequired", "dependentSchemas");
+    private static final List<String> COMBINATORS = List.of("allOf", "anyOf", "oneOf");
 
     static final JsonSubschema ANYTHING = new JsonSubschema(BooleanNode.TRUE);
     static final JsonSubschema NOTHING = new JsonSubschema(BooleanNode.FALSE);
@@ -55,6 +56,12 @@ final class JsonSubschema {
         var all = new ArrayList<>(list("allOf"));
         REFS.forEach(keyword -> all.addAll(list(keyword)));
         return all;
+    }
+
+    /** Whether it does more than restrict the kinds and combine other subschemas. */
+    boolean hasOwnConstraints() {
+        return values != null || !required.isEmpty() || !assertions.isEmpty() || !unjudged.isEmpty() || !named.isEmpty()
+                || !listed.keySet().stream().allMatch(key -> REFS.contains(key) || COMBINATORS.contains(key));
     }
 
     BigDecimal number(String keyword, BigDecimal otherwise) {

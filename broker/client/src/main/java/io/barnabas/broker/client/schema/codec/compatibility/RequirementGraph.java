@@ -19,10 +19,10 @@ import io.barnabas.broker.client.schema.SchemaIncompatibility;
  * extra, and a long chain of types needs no stack.
  */
 final class RequirementGraph<P> {
-    /** Bounds the heap. A pair, a requirement and a refusal each take about 100 bytes. */
+    /** Bounds the heap. A pair, a candidate and a refusal each take about 150 bytes. */
     private static final int MAX_ENTRIES = 200_000;
 
-    private static final int CANDIDATES_PER_ENTRY = 4;
+    private static final int CHARS_PER_ENTRY = 100;
     private static final int STEPS_PER_ENTRY = 10;
 
     private final BiConsumer<P, PairVerdict<P>> rules;
@@ -119,9 +119,8 @@ final class RequirementGraph<P> {
 
         private void add(PairRequirement requirement) {
             if (unmet.size() < SchemaIncompatibility.MAX_REPORTED) {
-                count(1
-                        + requirement.candidates.size() / CANDIDATES_PER_ENTRY
-                        + (requirement.step.length() + requirement.detail.length()) / 100);
+                count(Math.max(1, requirement.candidates.size())
+                        + (requirement.step.length() + requirement.detail.length()) / CHARS_PER_ENTRY);
                 requirement.tryNextCandidate();
             }
         }
