@@ -134,6 +134,8 @@ public final class Bench {
         overTls();
         var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
         var ofAgent = new AgentScrapes(home, rounds, scale, baseline).run(this::isWanted, figures);
+        var ofSchemas = new ManySchemas(home, rounds, scale).run(this::isWanted);
+        var ofRegistry = new EmptyRegistry(home, rounds).run(this::isWanted);
         clusters();
         if (isWanted(Tiering.NAME)) {
             new Tiering(home.resolve(Tiering.NAME), scale, figures).run(baseline, rounds);
@@ -159,7 +161,7 @@ public final class Bench {
         int limitMib = scale < 1 ? QUICK_MEMORY_LIMIT_MIB : MEMORY_LIMIT_MIB;
         fresh("backlog", (product, folder, into) -> Backlog.run(product, folder, into, warmUp, limitMib), 0);
         var ofKafka = addsKafka ? figures.against(Product.APACHE_KAFKA) : new Figures(baseline);
-        return List.of(figures, ofKafka, ofAcls, ofAgent, ofBacklogs);
+        return List.of(figures, ofKafka, ofAcls, ofAgent, ofSchemas, ofRegistry, ofBacklogs);
     }
 
     private List<Product> products() {

@@ -90,17 +90,25 @@ class CompatiblePairsTest {
             var writer = new Schema.Parser().parse(pair.writer);
             var reader = new Schema.Parser().parse(pair.reader);
             boolean isCompatible = pair.isCompatible(AVRO);
-            assertEquals(SchemaCompatibility.checkReaderWriterCompatibility(reader, writer).getResult().getIncompatibilities().isEmpty(), isCompatible, pair::toString);
+            assertEquals(
+                    SchemaCompatibility.checkReaderWriterCompatibility(reader, writer)
+                            .getResult()
+                            .getIncompatibilities()
+                            .isEmpty(),
+                    isCompatible,
+                    pair::toString);
             if (isCompatible) {
                 compatible++;
                 for (int i = 0; i < 10; i++) {
                     var bytes = new ByteArrayOutputStream();
-                    new GenericDatumWriter<>(writer).write(values.value(writer), EncoderFactory.get().directBinaryEncoder(bytes, null));
+                    new GenericDatumWriter<>(writer)
+                            .write(values.value(writer), EncoderFactory.get().directBinaryEncoder(bytes, null));
                     bytes.write(new byte[PADDING_BYTES]);
-var in = DecoderFactory.get().binaryDecoder(bytes.toByteArray(), null);
-                    var read = assertDoesNotThrow(() -> new GenericDatumReader<>(writer, reader).read(null, in), pair::toString);
+                    var in = DecoderFactory.get().binaryDecoder(bytes.toByteArray(), null);
+                    var read = assertDoesNotThrow(
+                            () -> new GenericDatumReader<>(writer, reader).read(null, in), pair::toString);
                     assertTrue(GenericData.get().validate(reader, read), pair::toString);
-assertEquals(PADDING_BYTES, in.inputStream().available(), pair::toString);
+                    assertEquals(PADDING_BYTES, in.inputStream().available(), pair::toString);
                 }
             }
         }
@@ -133,11 +141,14 @@ assertEquals(PADDING_BYTES, in.inputStream().available(), pair::toString);
         }
         var validators = com.networknt.schema.SchemaRegistry.withDefaultDialect(draft);
         int compatible = 0;
-        for (var pair : pairs(grammar, "{'$schema':'" + draft.getDialectId() + "','allOf':[<schema>],'$defs':{'d':<leaf>}}")) {
+        for (var pair :
+                pairs(grammar, "{'$schema':'" + draft.getDialectId() + "','allOf':[<schema>],'$defs':{'d':<leaf>}}")) {
             if (pair.isCompatible(JSON)) {
                 var writer = validators.getSchema(pair.writer);
                 var reader = validators.getSchema(pair.reader);
-                var written = values.stream().filter(value -> writer.validate(value).isEmpty()).toList();
+                var written = values.stream()
+                        .filter(value -> writer.validate(value).isEmpty())
+                        .toList();
                 written.forEach(value -> assertEquals(List.of(), reader.validate(value), () -> value + " of " + pair));
                 compatible += written.isEmpty() ? 0 : 1;
             }
@@ -163,6 +174,7 @@ assertEquals(PADDING_BYTES, in.inputStream().available(), pair::toString);
     }
 
     private static void assertBothVerdictsAreCommon(int compatible) {
-        assertTrue(compatible > PAIRS / 5 && compatible < PAIRS * 2 / 3, compatible + " of " + PAIRS + " are compatible");
+        assertTrue(
+                compatible > PAIRS / 5 && compatible < PAIRS * 2 / 3, compatible + " of " + PAIRS + " are compatible");
     }
 }

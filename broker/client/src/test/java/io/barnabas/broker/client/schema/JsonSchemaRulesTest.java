@@ -9,12 +9,15 @@ import static io.barnabas.broker.client.schema.SchemaType.JSON;
 
 class JsonSchemaRulesTest {
     private static void assertRows(CompatibilityPolicy policy, String rows) {
-        assertTable(JSON, policy, rows.replace("<int>", "{'type':'integer'}")
-                .replace("<num>", "{'type':'number'}")
-                .replace("<str>", "{'type':'string'}")
-                .replace("<object>", "'type':'object','properties'")
-                .replace("<closed>", "'additionalProperties':false")
-                .replace("<2020>", "'$schema':'https://json-schema.org/draft/2020-12/schema'"));
+        assertTable(
+                JSON,
+                policy,
+                rows.replace("<int>", "{'type':'integer'}")
+                        .replace("<num>", "{'type':'number'}")
+                        .replace("<str>", "{'type':'string'}")
+                        .replace("<object>", "'type':'object','properties'")
+                        .replace("<closed>", "'additionalProperties':false")
+                        .replace("<2020>", "'$schema':'https://json-schema.org/draft/2020-12/schema'"));
     }
 
     @Test

@@ -16,7 +16,8 @@ import static io.barnabas.broker.client.schema.SchemaType.JSON;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ParsedAvroSchemaTest {
-    private static final String CITY = "{'type':'record','name':'City','namespace':'geo','fields':[{'name':'zip','type':'int'}]}";
+    private static final String CITY =
+            "{'type':'record','name':'City','namespace':'geo','fields':[{'name':'zip','type':'int'}]}";
 
     private static String record(String fields) {
         return "{'type':'record','name':'R','fields':[" + fields + "]}";
@@ -36,8 +37,10 @@ class ParsedAvroSchemaTest {
 
     @Test
     void normalizingSortsPropertiesButNotFields() {
-        var text = record("{'name':'z','type':{'type':'int','y':1.5,'x':{'b':1,'a':2}},'aliases':['q','p'],'n':1,'m':2},{'name':'a','type':'int'}");
-        var sorted = record("{'name':'z','type':{'type':'int','x':{'a':2,'b':1},'y':1.5},'aliases':['p','q'],'m':2,'n':1},{'name':'a','type':'int'}");
+        var text = record(
+                "{'name':'z','type':{'type':'int','y':1.5,'x':{'b':1,'a':2}},'aliases':['q','p'],'n':1,'m':2},{'name':'a','type':'int'}");
+        var sorted = record(
+                "{'name':'z','type':{'type':'int','x':{'a':2,'b':1},'y':1.5},'aliases':['p','q'],'m':2,'n':1},{'name':'a','type':'int'}");
         assertEquals(quoted(text), parseNew(AVRO, text).canonicalText());
         assertEquals(quoted(sorted), parseNew(AVRO, text).normalizedText());
         assertEquals(quoted(sorted), parseNew(AVRO, sorted).canonicalText());
@@ -52,8 +55,13 @@ class ParsedAvroSchemaTest {
         assertEquals(quoted(named), schema.normalizedText());
         assertEquals(quoted(inlined), schema.inlinedText());
         assertEquals(quoted(named), parseNew(AVRO, inlined, "geo.City", CITY).canonicalText());
-        assertEquals(quoted("['R','geo.City']"), parseNew(AVRO, "['R', 'geo.City']", "geo.City", CITY, "R", named).canonicalText());
-        assertEquals("TYPE_MISMATCH R.to.zip", findings(schema, parseNew(AVRO, named, "geo.City", CITY.replace("int", "string"))));
+        assertEquals(
+                quoted("['R','geo.City']"),
+                parseNew(AVRO, "['R', 'geo.City']", "geo.City", CITY, "R", named)
+                        .canonicalText());
+        assertEquals(
+                "TYPE_MISMATCH R.to.zip",
+                findings(schema, parseNew(AVRO, named, "geo.City", CITY.replace("int", "string"))));
         refused("geo.City", () -> parseNew(AVRO, named));
         refused("geo.City", () -> parseNew(AVRO, "'geo.City'"));
     }
@@ -61,16 +69,26 @@ class ParsedAvroSchemaTest {
     @Test
     void onlyNewSchemasNeedValidNamesAndDefaults() {
         Map.of(
-                        "{'name':'a-b','type':'int'}", "\"a-b\" in R",
-                        "{'name':'a','type':{'type':'enum','name':'E','symbols':['1st']}}", "\"1st\" in E",
-                        "{'name':'a','type':{'type':'fixed','name':'F','namespace':'my-db','size':1}}", "\"my-db\"",
-                        "{'name':'a','type':'string','default':null}", "default of R.a",
-                        "{'name':'a','type':{'type':'array','items':'int'},'default':[1,'x']}", "default of R.a",
-                        "{'name':'a','type':" + CITY + ",'default':{}}", "default of R.a")
+                        "{'name':'a-b','type':'int'}",
+                        "\"a-b\" in R",
+                        "{'name':'a','type':{'type':'enum','name':'E','symbols':['1st']}}",
+                        "\"1st\" in E",
+                        "{'name':'a','type':{'type':'fixed','name':'F','namespace':'my-db','size':1}}",
+                        "\"my-db\"",
+                        "{'name':'a','type':'string','default':null}",
+                        "default of R.a",
+                        "{'name':'a','type':{'type':'array','items':'int'},'default':[1,'x']}",
+                        "default of R.a",
+                        "{'name':'a','type':" + CITY + ",'default':{}}",
+                        "default of R.a")
                 .forEach((field, words) -> {
                     refused(words, () -> parseNew(AVRO, record(field)));
-                    assertEquals(quoted(record(field)), parseStored(AVRO, record(field)).canonicalText());
-                    assertEquals(quoted("['R']"), parseNew(AVRO, "['R']", "R", record(field)).canonicalText());
+                    assertEquals(
+                            quoted(record(field)),
+                            parseStored(AVRO, record(field)).canonicalText());
+                    assertEquals(
+                            quoted("['R']"),
+                            parseNew(AVRO, "['R']", "R", record(field)).canonicalText());
                 });
         refused("surrogate", () -> parseNew(AVRO, "{'type':'int','note':'\\ud800'}"));
     }
@@ -105,8 +123,11 @@ class ParsedAvroSchemaTest {
 
     @Test
     void aRefusalIsASentence() {
-        var found = parseNew(AVRO, CITY).checkReads(parseNew(AVRO, CITY.replace("int", "long")), STRICT, new CheckBudget(() -> 0));
-        assertEquals("At City.zip, the reader's int cannot read the writer's long (TYPE_MISMATCH).", found.get(0).message());
+        var found = parseNew(AVRO, CITY)
+                .checkReads(parseNew(AVRO, CITY.replace("int", "long")), STRICT, new CheckBudget(() -> 0));
+        assertEquals(
+                "At City.zip, the reader's int cannot read the writer's long (TYPE_MISMATCH).",
+                found.get(0).message());
         assertEquals("SCHEMA_TYPE_CHANGED", findings(parseNew(JSON, "{}"), parseNew(AVRO, CITY)));
     }
 }

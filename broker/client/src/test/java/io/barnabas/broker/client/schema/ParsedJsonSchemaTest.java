@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.schema;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -43,15 +44,19 @@ class ParsedJsonSchemaTest {
                     assertEquals("ok", findings(parseStored(JSON, text), parseNew(JSON, "{}")));
                 });
         refused("an object, true or false", () -> parseNew(JSON, "'string'"));
-        assertEquals("KEYWORD_NOT_JUDGED", findings(parseNew(JSON, "{'type':'string'}"), parseStored(JSON, "{'$ref':'gone'}")));
+        assertEquals(
+                "KEYWORD_NOT_JUDGED",
+                findings(parseNew(JSON, "{'type':'string'}"), parseStored(JSON, "{'$ref':'gone'}")));
     }
 
     @Test
     void aChangeInAReferenceIsFound() {
         for (var id : List.of("", "'$id':'https://shop.invalid/v1/order.json',", "'$id':'urn:order',")) {
-            for (var name : List.of("city.json", "../geo/city.json", "https://geo.invalid/city", "urn:city", "a city")) {
+            for (var name :
+                    List.of("city.json", "../geo/city.json", "https://geo.invalid/city", "urn:city", "a city")) {
                 var order = "{" + id + "'properties':{'to':{'$ref':'" + name + "#/definitions/city'}}}";
-                var city = "{'definitions':{'city':{'properties':{'zip':{'$ref':'#/definitions/zip'}}},'zip':{'$ref':'zip.json'}}}";
+                var city =
+                        "{'definitions':{'city':{'properties':{'zip':{'$ref':'#/definitions/zip'}}},'zip':{'$ref':'zip.json'}}}";
                 var narrow = parseNew(JSON, order, "zip.json", "{'maxLength':5}", name, city);
                 var wide = parseNew(JSON, order, "zip.json", "{'maxLength':9}", name, city);
                 assertEquals("ok", findings(narrow, wide), order);
@@ -64,11 +69,16 @@ class ParsedJsonSchemaTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void noAddressIsOpened(@TempDir Path folder) throws IOException {
         var file = Files.writeString(folder.resolve("anything.json"), "{}");
-        try (var server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+        try (var server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             server.configureBlocking(false);
             var string = parseNew(JSON, "{'type':'string'}");
-            for (var address : List.of("http://127.0.0.1:" + server.socket().getLocalPort() + "/a.json", file.toUri().toString(), "classpath:draft-07/schema")) {
-                for (var text : List.of("{'$ref':'" + address + "'}", "{'$id':'" + address + "x','allOf':[{'$ref':'anything.json'}]}")) {
+            for (var address : List.of(
+                    "http://127.0.0.1:" + server.socket().getLocalPort() + "/a.json",
+                    file.toUri().toString(),
+                    "classpath:draft-07/schema")) {
+                for (var text : List.of(
+                        "{'$ref':'" + address + "'}",
+                        "{'$id':'" + address + "x','allOf':[{'$ref':'anything.json'}]}")) {
                     refused("fetches nothing", () -> parseNew(JSON, text));
                     assertEquals("KEYWORD_NOT_JUDGED", findings(string, parseStored(JSON, text)));
                 }
@@ -96,7 +106,11 @@ class ParsedJsonSchemaTest {
         assertWidens(text, "'oneOf':[", "'oneOf':[{'$ref':'#/$defs/Eel'},", "VALUE_REMOVED pet.kind");
         assertWidens(text, "'integer'}]", "'number'}]", "TYPE_NARROWED at[1]");
         assertWidens(text, "'at':", "'note':{'type':'string'},'at':", "PROPERTY_REMOVED note");
-        assertEquals("ok", findings(parseNew(JSON, text), parseNew(JSON, text.replace("Owner", "Person").replace("['pet']", "['pet','size']"))));
+        assertEquals(
+                "ok",
+                findings(
+                        parseNew(JSON, text),
+                        parseNew(JSON, text.replace("Owner", "Person").replace("['pet']", "['pet','size']"))));
     }
 
     @Test
@@ -125,7 +139,8 @@ class ParsedJsonSchemaTest {
                 {'$schema':'http://json-schema.org/draft-04/schema#','type':'object','additionalProperties':false,
                  'properties':{'to':{'oneOf':[{'type':'null','title':'Not included'},{'$ref':'#/definitions/City'}]}},
                  'definitions':{'City':{'type':'object','additionalProperties':false,'properties':{}}}}""";
-        assertWidens(nullable, "{}", "{'zip':{'oneOf':[{'type':'null'},{'type':'string'}]}}", "PROPERTY_REMOVED to.zip");
+        assertWidens(
+                nullable, "{}", "{'zip':{'oneOf':[{'type':'null'},{'type':'string'}]}}", "PROPERTY_REMOVED to.zip");
     }
 
     private static void assertWidens(String text, String narrow, String wide, String findingsOfTheReverse) {

@@ -33,7 +33,11 @@ final class SchemaChecks {
     /** Returns "ok", or each rule with its path. The clock stands still, so only the steps end a check. */
     static String findings(ParsedSchema writer, ParsedSchema reader, CompatibilityPolicy policy) {
         var found = reader.checkReads(writer, policy, new CheckBudget(() -> 0));
-        return found.isEmpty() ? "ok" : found.stream().map(each -> (each.rule() + " " + each.path()).strip()).collect(Collectors.joining(", "));
+        return found.isEmpty()
+                ? "ok"
+                : found.stream()
+                        .map(each -> (each.rule() + " " + each.path()).strip())
+                        .collect(Collectors.joining(", "));
     }
 
     /** A row is "old | new | findings if the new one reads | findings if the old one reads". Indented lines continue it. */
@@ -42,7 +46,10 @@ final class SchemaChecks {
             var cells = row.split(" +\\| +", -1);
             var old = parseNew(type, cells[0]);
             var changed = parseNew(type, cells[1]);
-            assertEquals(cells[2] + " | " + cells[3], findings(old, changed, policy) + " | " + findings(changed, old, policy), row);
+            assertEquals(
+                    cells[2] + " | " + cells[3],
+                    findings(old, changed, policy) + " | " + findings(changed, old, policy),
+                    row);
         }));
     }
 }

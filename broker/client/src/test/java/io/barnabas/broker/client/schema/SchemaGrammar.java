@@ -21,7 +21,9 @@ final class SchemaGrammar {
 
     /** A line is "symbol = first | second", and may be continued by indented ones. The first choice must not recurse. */
     SchemaGrammar(String rules) {
-        rules.replace("\n ", " ").lines().map(rule -> rule.split(" = ", 2))
+        rules.replace("\n ", " ")
+                .lines()
+                .map(rule -> rule.split(" = ", 2))
                 .forEach(rule -> choices.put(rule[0], List.of(rule[1].split(" +\\| +", -1))));
     }
 
@@ -45,7 +47,8 @@ final class SchemaGrammar {
             if (changes != null && changes.nextInt(CHOICES_PER_CHANGE) == 0) {
                 chosen = changes.nextInt(all.size());
             }
-            return expand(all.get(depth > MAX_DEPTH ? 0 : chosen), random.nextLong(), changes, depth + 1).replace("$", "\\$");
+            return expand(all.get(depth > MAX_DEPTH ? 0 : chosen), random.nextLong(), changes, depth + 1)
+                    .replace("$", "\\$");
         });
     }
 }

@@ -23,7 +23,8 @@ final class ParsedAvroSchema implements ParsedSchema {
         var parser = AvroSchemas.parserWithReferences(source);
         var referenced = parser.getTypes();
         // Avro's own message would name a placeholder.
-        if (source.text().strip().startsWith("\"") && SchemaResolver.isUnresolvedSchema(parser.parseInternal(source.text()))) {
+        if (source.text().strip().startsWith("\"")
+                && SchemaResolver.isUnresolvedSchema(parser.parseInternal(source.text()))) {
             throw new IOException("there is no type " + source.text().strip());
         }
         schema = parser.parse(source.text());

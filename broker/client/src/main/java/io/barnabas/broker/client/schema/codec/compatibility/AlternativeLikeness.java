@@ -23,7 +23,7 @@ final class AlternativeLikeness {
         var labels = labelsOf(writer);
         var names = writer.propertyNames();
         var required = writer.required();
-var scored = new ArrayList<ScoredAlternative>();
+        var scored = new ArrayList<ScoredAlternative>();
         for (var reader : readers) {
             budget.spend(10 * reader.weight());
             long score = LABEL_SCORE
@@ -31,8 +31,10 @@ var scored = new ArrayList<ScoredAlternative>();
             for (var name : reader.propertyNames()) {
                 score += names.contains(name) ? 2 : -1;
             }
-            score -= reader.required().stream().filter(name -> !required.contains(name)).count();
-scored.add(new ScoredAlternative(reader, score));
+            score -= reader.required().stream()
+                    .filter(name -> !required.contains(name))
+                    .count();
+            scored.add(new ScoredAlternative(reader, score));
         }
         scored.sort(Comparator.comparingLong(ScoredAlternative::score).reversed());
         return scored.stream().map(ScoredAlternative::alternative);

@@ -40,11 +40,18 @@ record JsonAlternative(Set<JsonKind> kinds, List<JsonSubschema> parts, List<Bran
 
     /** Also drops what only led here, so that a definition is the same alternative from wherever it is referred to. */
     JsonAlternative only(JsonKind kind) {
-        boolean needsStructure = !list("unevaluatedProperties").isEmpty() || !list("unevaluatedItems").isEmpty();
+        boolean needsStructure = !list("unevaluatedProperties").isEmpty()
+                || !list("unevaluatedItems").isEmpty();
         return new JsonAlternative(
                 Set.of(kind),
-                needsStructure ? parts : parts.stream().filter(JsonSubschema::hasOwnConstraints).toList(),
-                choices.stream().filter(choice -> choice.others().anyMatch(other -> other.kinds.contains(kind))).toList());
+                needsStructure
+                        ? parts
+                        : parts.stream()
+                                .filter(JsonSubschema::hasOwnConstraints)
+                                .toList(),
+                choices.stream()
+                        .filter(choice -> choice.others().anyMatch(other -> other.kinds.contains(kind)))
+                        .toList());
     }
 
     List<JsonSubschema> list(String keyword) {

@@ -36,7 +36,12 @@ record JsonDisjointness(JsonCheckContext context) {
     private boolean differInProperty(JsonAlternative writer, JsonAlternative other, int depth) {
         var present = new LinkedHashSet<String>();
         // OpenAPI and Pydantic demand the discriminator, but Pydantic does not list it as required if it has a default.
-        writer.choices().stream().map(choice -> choice.owner().source.path("discriminator").path("propertyName").textValue())
+        writer.choices().stream()
+                .map(choice -> choice.owner()
+                        .source
+                        .path("discriminator")
+                        .path("propertyName")
+                        .textValue())
                 .filter(Objects::nonNull)
                 .forEach(present::add);
         present.addAll(writer.required());

@@ -23,7 +23,7 @@ final class JsonRefIndex {
     /** Each relative address copies its base. */
     private static final int MAX_ADDRESS_CHARS = 8 << 20;
 
-private static final int MAX_CHARS_PER_ADDRESS = 2_000;
+    private static final int MAX_CHARS_PER_ADDRESS = 2_000;
 
     private static final Set<String> DATA = Set.of("enum", "const", "default", "examples");
     private static final Set<String> SCHEMAS_BY_NAME =

@@ -67,10 +67,11 @@ final class JsonSchemaCompatibility {
                     compareAlternatives(new JsonPair.AlternativePair(candidates.get(0), writer, kind), verdict);
                 } else {
                     var written = writer.only(kind);
-verdict.requireAny(
+                    verdict.requireAny(
                             "",
                             AlternativeLikeness.closestFirst(candidates, writer, context.budget())
-                                    .<JsonPair>map(reader -> new JsonPair.AlternativePair(reader.only(kind), written, kind))
+                                    .<JsonPair>map(
+                                            reader -> new JsonPair.AlternativePair(reader.only(kind), written, kind))
                                     .toList());
                 }
             }

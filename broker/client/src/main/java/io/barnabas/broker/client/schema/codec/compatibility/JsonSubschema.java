@@ -60,7 +60,11 @@ final class JsonSubschema {
 
     /** Whether it does more than restrict the kinds and combine other subschemas. */
     boolean hasOwnConstraints() {
-        return values != null || !required.isEmpty() || !assertions.isEmpty() || !unjudged.isEmpty() || !named.isEmpty()
+        return values != null
+                || !required.isEmpty()
+                || !assertions.isEmpty()
+                || !unjudged.isEmpty()
+                || !named.isEmpty()
                 || !listed.keySet().stream().allMatch(key -> REFS.contains(key) || COMBINATORS.contains(key));
     }
 
