@@ -18,6 +18,7 @@
   <properties>
     <!-- The content of the jar. Not target/classes, where tests would find the libraries of an earlier build. -->
     <jar.directory>${project.build.directory}/jar</jar.directory>
+    <schema.libraries>annotations,avro,jackson-annotations,jackson-databind,json-schema-validator,kotlin-stdlib,okio-jvm,wire-runtime-jvm,wire-schema-jvm</schema.libraries>
   </properties>
 
   <dependencies>
@@ -33,19 +34,6 @@
         <exclusion>
           <!-- Tests tier to a directory, and need not download 12 MB for S3. -->
           <groupId>software.amazon.awssdk</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <!-- Nor the libraries with which the web page decodes records. -->
-          <groupId>org.apache.avro</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.squareup.wire</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.networknt</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -130,12 +118,34 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>${schema.libraries}</excludeArtifactIds>
               <stripVersion>true</stripVersion>
               <!-- The names have no version, and another version may be an older file. -->
               <overWriteReleases>true</overWriteReleases>
               <overWriteSnapshots>true</overWriteSnapshots>
               <outputDirectory>${jar.directory}/META-INF/barnabas/libs</outputDirectory>
               <outputFile>${jar.directory}/META-INF/barnabas/class-path</outputFile>
+              <prefix>META-INF/barnabas/libs</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>:</pathSeparator>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- These are unpacked only for a test that needs them. -->
+            <id>schema-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${schema.libraries}</includeArtifactIds>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <overWriteSnapshots>true</overWriteSnapshots>
+              <outputDirectory>${jar.directory}/META-INF/barnabas/libs</outputDirectory>
+              <outputFile>${jar.directory}/META-INF/barnabas/schema-class-path</outputFile>
               <prefix>META-INF/barnabas/libs</prefix>
               <fileSeparator>/</fileSeparator>
               <pathSeparator>:</pathSeparator>

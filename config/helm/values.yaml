@@ -52,6 +52,10 @@ users:
   # It turns on logins and ACLs, and needs TLS. The key `metrics.token` is no user, but the bearer token for /metrics.
   secretName: ""
 
+schemaRegistry:
+  # Each pod serves the schema registry on port 8081 of the clients' service. It has the TLS and the users from above.
+  enabled: false
+
 # A listener for clients outside Kubernetes, with a service for each pod. It has the TLS and the users from above.
 external:
   # NodePort or LoadBalancer. If empty, there is no such listener.
@@ -81,7 +85,7 @@ racks:
 # Who may connect, besides the cluster's own pods. The lists are like `from` in a NetworkPolicy, but an empty one admits nobody.
 networkPolicy:
   enabled: false
-  # To port 9092. By default, all pods of the namespace.
+  # To port 9092 and the schema registry. By default, all pods of the namespace.
   clients: [{podSelector: {}}]
   # To the web UI, the metrics and extraPorts.
   monitors: []

@@ -129,6 +129,9 @@ spec:
         {{- if (.Values.external).type }}
         - {name: external, containerPort: 9095}
         {{- end }}
+        {{- if (.Values.schemaRegistry).enabled }}
+        - {name: schema-registry, containerPort: 8081}
+        {{- end }}
         {{- with .Values.extraPorts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -40,6 +40,9 @@ admin.listeners=127.0.0.1:9644,https://0.0.0.0:9645
 {{- else }}
 admin.listeners=0.0.0.0:9644
 {{- end }}
+{{- if (.Values.schemaRegistry).enabled }}
+schema.registry.listeners={{ include "barnabas.registryScheme" . }}://0.0.0.0:8081
+{{- end }}
 {{- if .Values.users.secretName }}
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:admin;User:node

@@ -32,6 +32,11 @@
 {{- fail (printf "extraVolumes must not have the name %s, because the chart uses it." .name) -}}
 {{- end -}}
 {{- end -}}
+{{- range .Values.extraPorts -}}
+{{- if and ($.Values.schemaRegistry).enabled (or (eq (int .containerPort) 8081) (eq (toString .name) "schema-registry")) -}}
+{{- fail "extraPorts must not have the port 8081 or the name schema-registry, because the schema registry uses them." -}}
+{{- end -}}
+{{- end -}}
 {{- include "barnabas.resourceRefusals" (.Values.resources | default dict) -}}
 {{- include "barnabas.storeRefusals" (.Values.remoteStore | default dict) -}}
 {{- if (.Values.external).type }}{{ include "barnabas.externalRefusals" . }}{{ end -}}
@@ -93,6 +98,10 @@
 {{- fail (printf "env must not have %s, because the chart decides it." .name) -}}
 {{- end -}}
 {{- $_ := set $given $key .value -}}
+{{- end -}}
+{{- $registryAccess := pick $given "schema.registry.allow.anonymous" "listener.name.registry.ssl.client.auth" -}}
+{{- if and (.Values.schemaRegistry).enabled .Values.tls.secretName (not .Values.users.secretName) (not $registryAccess) -}}
+{{- fail "With TLS but without users, nobody could log in at the schema registry. Set users.secretName, or in config either listener.name.registry.ssl.client.auth: required or schema.registry.allow.anonymous: true." -}}
 {{- end -}}
 {{- range $key, $value := $given -}}
 {{- $restricts := regexMatch "^listener[.]name[.]client[.](ssl[.](client[.]auth|truststore[.](location|certificates))|sasl[.]enabled[.]mechanisms)$" $key -}}

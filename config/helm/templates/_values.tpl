@@ -25,6 +25,10 @@
 {{ ternary 9644 9645 (empty .Values.tls.secretName) }}
 {{- end }}
 
+{{- define "barnabas.registryScheme" -}}
+{{ ternary "http" "https" (empty .Values.tls.secretName) }}
+{{- end }}
+
 {{/* The config key that a variable of this name sets. Empty if it sets none. */}}
 {{- define "barnabas.keyOfVariable" -}}
 {{ if hasPrefix "KAFKA_" . }}{{ trimPrefix "KAFKA_" . | trimPrefix "CFG_" | lower | replace "_" "." | replace "..." "-" | replace ".." "_" }}{{ end }}

@@ -23,6 +23,9 @@ spec:
     - from: {{ toJson . }}
       ports:
         - port: 9092
+        {{- if ($.Values.schemaRegistry).enabled }}
+        - port: 8081
+        {{- end }}
     {{- end }}
     {{- with $policy.monitors }}
     - from: {{ toJson . }}

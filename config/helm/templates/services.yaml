@@ -27,3 +27,6 @@ spec:
     {{- include "barnabas.selector" . | nindent 4 }}
   ports:
     - {name: client, port: 9092, targetPort: client}
+    {{- if (.Values.schemaRegistry).enabled }}
+    - {name: schema-registry, port: 8081, targetPort: schema-registry}
+    {{- end }}

@@ -174,7 +174,7 @@ lacks_truststore() { # LISTENER
 refuse_stray_client_auth() {
   local key name value
   for key in "${!variable_of[@]}"; do
-    [[ $key == listener.name.?*.ssl.client.auth && $key != listener.name.admin.* ]] || continue
+    [[ $key == listener.name.?*.ssl.client.auth && $key != listener.name.@(admin|registry).* ]] || continue
     name=${key#listener.name.}
     name=${name%.ssl.client.auth}
     get_protocol "${name^^}"

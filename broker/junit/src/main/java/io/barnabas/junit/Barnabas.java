@@ -32,7 +32,8 @@ public final class Barnabas implements AutoCloseable {
         ProjectLog.quieten();
         folder = Files.createTempDirectory("barnabas-" + ProcessHandle.current().pid() + "-");
         try {
-            nodes = BrokerLoader.starter().start(folder, count, config, users, ProjectLog::named);
+            boolean needsSchemas = config.keySet().stream().anyMatch(key -> key.startsWith("schema.registry."));
+            nodes = BrokerLoader.starter(needsSchemas).start(folder, count, config, users, ProjectLog::named);
         } catch (IOException | RuntimeException | Error e) {
             deleteFolder();
             throw e;
@@ -96,7 +97,29 @@ public final class Barnabas implements AutoCloseable {
     }
 
     /**
-     * The settings with which one of Kafka's Java clients logs in as a user. The caller may add to them.
+     * The URL of the schema registry at the first node. It never changes.
+     *
+     * @throws IllegalStateException if the cluster has no registry
+     */
+    public String schemaRegistryUrl() {
+        return schemaRegistryUrl(nodes().get(0));
+    }
+
+    /** Like {@link #schemaRegistryUrl()}, for any node. All nodes serve the same schemas. */
+    public String schemaRegistryUrl(int node) {
+        return nodes.schemaRegistryUrl(node)
+                .orElseThrow(() -> new IllegalStateException("This cluster has no schema registry. Ask for one with"
+                        + " @WithBarnabas(schemaRegistry = true), or with schemaRegistry() of the extension."));
+    }
+
+    /** The URLs of the schema registry at all nodes, with commas between them, for a client that can fail over. */
+    public String schemaRegistryUrls() {
+        return nodes().stream().map(this::schemaRegistryUrl).collect(Collectors.joining(","));
+    }
+
+    /**
+     * The settings with which one of Kafka's Java clients logs in as a user, also at the schema registry if there is
+     * one. The caller may add to them.
      *
      * @throws IllegalArgumentException if there is no such user
      */
@@ -108,6 +131,13 @@ public final class Barnabas implements AutoCloseable {
             config.put("security.protocol", "SASL_PLAINTEXT");
             config.put("sasl.mechanism", "PLAIN");
             config.put("sasl.jaas.config", jaas);
+        }
+        if (nodes.schemaRegistryUrl(nodes().get(0)).isPresent()) {
+            config.put("schema.registry.url", schemaRegistryUrls());
+            if (users.isSecured()) {
+                config.put("basic.auth.credentials.source", "USER_INFO");
+                config.put("basic.auth.user.info", user + ":" + users.passwordOf(user));
+            }
         }
         return config;
     }

@@ -9,6 +9,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 import io.barnabas.junit.bridge.ClusterUsers;
+import io.barnabas.junit.bridge.EmbeddedNodes;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -82,6 +83,16 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return new BarnabasExtension(shared, nodes, config, users.withAcl(words));
     }
 
+    /** Returns a copy of this extension whose brokers also serve a schema registry. */
+    public BarnabasExtension schemaRegistry() {
+        return new BarnabasExtension(shared, nodes, withRegistry(config), users);
+    }
+
+    /** The {@code schema.registry.url} for clients: see {@link Barnabas#schemaRegistryUrl()}. */
+    public String schemaRegistryUrl() {
+        return cluster().schemaRegistryUrl();
+    }
+
     /** The {@code bootstrap.servers} for clients. */
     public String bootstrapServers() {
         return cluster().bootstrapServers();
@@ -108,7 +119,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
             return;
         }
         boolean isShared = wanted.map(WithBarnabas::shared).orElse(shared);
-        var keys = wanted.map(annotation -> parse(annotation.value())).orElse(config);
+        var keys = wanted.map(BarnabasExtension::keysOf).orElse(config);
         var store = (isShared ? context.getRoot() : context).getStore(NAMESPACE);
         var setup = new Setup(
                 wanted.map(WithBarnabas::nodes).orElse(nodes),
@@ -133,6 +144,17 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
             users = users.withUser(parts[0], parts[1]);
         }
         return users;
+    }
+
+    private static Map<String, String> keysOf(WithBarnabas annotation) {
+        var keys = parse(annotation.value());
+        return annotation.schemaRegistry() ? withRegistry(keys) : keys;
+    }
+
+    private static Map<String, String> withRegistry(Map<String, String> keys) {
+        var more = new TreeMap<>(keys);
+        more.putIfAbsent(EmbeddedNodes.REGISTRY_KEY, "http://127.0.0.1:0");
+        return more;
     }
 
     private static Map<String, String> parse(String[] lines) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
@@ -26,10 +27,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 final class BrokerLoader extends ClassLoader {
     private static final ClassLoader PROJECT = BrokerLoader.class.getClassLoader();
     private static final String CLASS_PATH = "META-INF/barnabas/class-path";
+    private static final String SCHEMA_CLASS_PATH = "META-INF/barnabas/schema-class-path";
     private static final String INSIDE = "io/barnabas/junit/inside/";
     private static final String LOG_PROVIDER = "services/org.slf4j.spi.SLF4JServiceProvider";
 
     private static EmbeddedNodes.Starter starter;
+    private static BrokerLoader loader;
+    private static boolean hasSchemaLibraries;
 
     static {
         registerAsParallelCapable();
@@ -40,14 +44,15 @@ final class BrokerLoader extends ClassLoader {
 
     private BrokerLoader(List<JarFile> jars) {
         super("barnabas", getPlatformClassLoader());
-        this.jars = jars;
+        this.jars = new CopyOnWriteArrayList<>(jars);
     }
 
-    static synchronized EmbeddedNodes.Starter starter() throws IOException {
+    /** The libraries for schemas are added when the first cluster needs them, so that others start sooner. */
+    static synchronized EmbeddedNodes.Starter starter(boolean needsSchemas) throws IOException {
         if (starter == null) {
             try {
-                starter = new BrokerLoader(openJars())
-                        .loadClass("io.barnabas.junit.inside.NodeStarter")
+                loader = new BrokerLoader(openJars(CLASS_PATH));
+                starter = loader.loadClass("io.barnabas.junit.inside.NodeStarter")
                         .asSubclass(EmbeddedNodes.Starter.class)
                         .getConstructor()
                         .newInstance();
@@ -55,12 +60,16 @@ final class BrokerLoader extends ClassLoader {
                 throw new IllegalStateException("The broker cannot be loaded. Use the jar of barnabas-junit.", e);
             }
         }
+        if (needsSchemas && !hasSchemaLibraries) {
+            loader.jars.addAll(openJars(SCHEMA_CLASS_PATH));
+            hasSchemaLibraries = true;
+        }
         return starter;
     }
 
-    private static List<JarFile> openJars() throws IOException {
+    private static List<JarFile> openJars(String classPath) throws IOException {
         var jars = new ArrayList<JarFile>();
-        try (var list = PROJECT.getResourceAsStream(CLASS_PATH)) {
+        try (var list = PROJECT.getResourceAsStream(classPath)) {
             if (list != null) {
                 for (var name : new String(list.readAllBytes(), UTF_8).strip().split(":", -1)) {
                     jars.add(open(name));

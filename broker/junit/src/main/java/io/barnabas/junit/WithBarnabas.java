@@ -28,4 +28,7 @@ public @interface WithBarnabas {
 
     /** ACLs such as {@code "allow alice producer topic:orders"}. Without any, each user may do everything. */
     String[] acls() default {};
+
+    /** Whether each broker also serves a schema registry: see {@link Barnabas#schemaRegistryUrl()}. */
+    boolean schemaRegistry() default false;
 }

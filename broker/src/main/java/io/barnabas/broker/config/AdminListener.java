@@ -21,7 +21,7 @@ public record AdminListener(HostPort address, boolean usesTls) {
         return parse("admin.listeners", text);
     }
 
-    static AdminListener parse(String key, String text) {
+    public static AdminListener parse(String key, String text) {
         var scheme = SCHEME.matcher(text);
         boolean usesTls = scheme.find() && !scheme.group(1).isEmpty();
         var address = HostPort.parse(scheme.replaceFirst("").replaceFirst("/$", ""));

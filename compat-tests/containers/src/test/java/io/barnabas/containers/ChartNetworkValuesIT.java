@@ -26,7 +26,7 @@ class ChartNetworkValuesIT {
         var chart = Chart.render();
         assertEquals(List.of(), chart.externalServices());
         assertFalse(chart.serverProperties().toString().contains("EXTERNAL"));
-        assertEquals(chart, Chart.render("--set=external=null,racks=null,networkPolicy=null"));
+        assertEquals(chart, Chart.render("--set=external=null,racks=null,networkPolicy=null,schemaRegistry=null"));
     }
 
     @Test
@@ -82,6 +82,34 @@ class ChartNetworkValuesIT {
     }
 
     @Test
+    void theSchemaRegistryHasTheServiceTheTlsAndThePolicyOfTheClients() throws Exception {
+        var on = "--set=schemaRegistry.enabled=true";
+        assertFalse(Chart.render(ALL).toString().contains("registry"));
+        assertTrue(Chart.render(on).serverProperties().contains("schema.registry.listeners=http://0.0.0.0:8081"));
+        var chart = Chart.render(ALL, on);
+        assertTrue(chart.serverProperties().contains("schema.registry.listeners=https://0.0.0.0:8081"));
+        assertEquals(
+                yaml("{name: schema-registry, containerPort: 8081}"),
+                chart.podTemplate().at("/spec/containers/0/ports/5"));
+        assertEquals(
+                yaml("{name: schema-registry, port: 8081, targetPort: schema-registry}"),
+                chart.find("Service", "barnabas").at("/spec/ports/1"));
+        assertEquals(
+                yaml("[port: 9092, port: 8081]"),
+                chart.find("NetworkPolicy", "barnabas").at("/spec/ingress/1/ports"));
+        assertFalse(chart.externalServices().toString().contains("registry"));
+    }
+
+    @Test
+    void aSchemaRegistryWithTlsNeedsAWayToLogIn() throws Exception {
+        var withoutUsers = "--set=schemaRegistry.enabled=true,tls.secretName=tls";
+        var refusal = Chart.template(withoutUsers);
+        assertTrue(refusal.code() == 1 && refusal.text().contains("nobody could log in"), refusal::text);
+        var open = Chart.render(withoutUsers, "--set=config.schema\\.registry\\.allow\\.anonymous=true");
+        assertTrue(open.serverProperties().contains("schema.registry.allow.anonymous=true"));
+    }
+
+    @Test
     void anEmptyListAdmitsNobody() throws Exception {
         assertEquals(yaml(OWN_PODS), ingress("networkPolicy.clients=[],networkPolicy.external=[]"));
     }
@@ -101,6 +129,7 @@ class ChartNetworkValuesIT {
             external.sourceRanges={192.0.2.0/24}              | no effect on node ports
             external.firstNodePort=65534                      | 65536, which is no port
             extraPorts[0].containerPort=9095                  | the external listener uses them
+            schemaRegistry.enabled=true,extraPorts[0].containerPort=8081 | the schema registry uses them
             env[0].name=CHART_EXTERNAL_TYPE                   | must not have CHART_EXTERNAL_TYPE
             env[0].name=KAFKA_CFG_SUPER_USERS                 | must not have KAFKA_CFG_SUPER_USERS
             env[0].name=KAFKA_LISTENER_NAME_CLIENT_SSL_CLIENT_AUTH | Also set listener.name.external.ssl.client.auth

@@ -133,6 +133,21 @@ class ChartPodsIT {
         });
     }
 
+    @Test
+    void aSecuredPodKeepsItsSchemas() throws Throwable {
+        createCertificate();
+        with(chart(ONE_POD + ",schemaRegistry.enabled=true," + SECURED), () -> {
+            pods.startAll();
+            assertTrue(pods.log(0).contains("The schema registry is at https://"));
+            pods.exec(0, "bash", "-c", "echo 'message Order {}' > /tmp/order.proto")
+                    .output();
+            admin("schema register orders-value=/tmp/order.proto");
+            pods.delete(0);
+            pods.startAll();
+            assertTrue(admin("schema show orders-value").contains("message Order"));
+        });
+    }
+
     /** The user is one that OpenShift might choose, which the image does not know. */
     @Test
     void aSecuredPodOfAnyUserTakesTheTokenForMetricsFromItsSecret() throws Throwable {

@@ -1,6 +1,11 @@
 package io.barnabas.containers;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Map;
@@ -16,6 +21,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks that the files in docs/examples work. {@link RecreatedContainersIT} runs the one with three nodes. */
 class ExamplesIT {
+    private static final Map<String, String> SCHEMAS_BY_TYPE =
+            Map.of("AVRO", "\\\"string\\\"", "JSON", "{}", "PROTOBUF", "message Order { optional int32 id = 1; }");
+
     @Test
     void theComposeFileStartsABrokerThatBecomesHealthy() throws Exception {
         try (var compose = new Compose("docker-compose.yml", Images.barnabas())) {
@@ -26,6 +34,26 @@ class ExamplesIT {
                         "4L6g3nShT-eMCtK--X86sw",
                         admin.describeCluster().clusterId().get());
             }
+        }
+    }
+
+    /** Each format has its own libraries, whose modules the image's Java must have. */
+    @Test
+    void theSchemaRegistryOfTheImageTakesAllFormats() throws Exception {
+        try (var compose = new Compose("docker-compose-schema-registry.yml", Images.barnabas())) {
+            compose.run("up", "-d");
+            compose.awaitHealthy("kafka");
+            for (var schema : SCHEMAS_BY_TYPE.entrySet()) {
+                var body = "{\"schemaType\": \"" + schema.getKey() + "\", \"schema\": \"" + schema.getValue() + "\"}";
+                var request = HttpRequest.newBuilder(
+                                URI.create("http://127.0.0.1:8081/subjects/" + schema.getKey() + "/versions"))
+                        .header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofString(body));
+                var response = HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString());
+                assertEquals(200, response.statusCode(), response::body);
+            }
+            var subjects = compose.run("exec", "-T", "kafka", "barnabas", "schema", "list");
+            assertTrue(SCHEMAS_BY_TYPE.keySet().stream().allMatch(subjects::contains), subjects);
         }
     }
 

@@ -4,15 +4,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The nodes of a cluster. {@code Barnabas} describes the methods. */
 public interface EmbeddedNodes {
+    String REGISTRY_KEY = "schema.registry.listeners";
+
     List<Integer> ids();
 
     List<Integer> running();
 
     String address(int id);
+
+    Optional<String> schemaRegistryUrl(int id);
 
     int leader(String topic, int partition);
 

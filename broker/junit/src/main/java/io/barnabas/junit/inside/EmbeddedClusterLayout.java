@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.protocol.Uuid;
 
+import static io.barnabas.junit.bridge.EmbeddedNodes.REGISTRY_KEY;
 import static io.barnabas.junit.inside.ReservedPorts.HOST;
 
 /**
@@ -21,6 +23,7 @@ import static io.barnabas.junit.inside.ReservedPorts.HOST;
 record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> brokers) {
     private static final int CONTROLLER_ID = 100;
     private static final int MAX_REPLICAS = 3;
+    private static final Pattern FIXED_PORT = Pattern.compile(":[1-9]\\d*/?\\s*(,|$)");
     private static final List<String> KEYS_OF_ONE_NODE = List.of(
             "node.id",
             "broker.id",
@@ -51,6 +54,7 @@ record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> 
         keys.putAll(config);
         // With port 0, the node would have another address after a restart.
         keys.put("listeners", keys.get("listeners").replaceFirst("(?i)(PLAINTEXT://[^,]*:)0\\b", "$1" + ports.take()));
+        keys.putAll(registryOfOneBroker(config, ports));
         return new EmbeddedClusterLayout(List.of(), List.of(new EmbeddedNode(keys)));
     }
 
@@ -62,17 +66,32 @@ record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> 
                         key + " cannot be set with " + count + " nodes, because each node gets a value of its own.");
             }
         }
+        if (FIXED_PORT.matcher(config.getOrDefault(REGISTRY_KEY, "")).find()) {
+            throw new IllegalArgumentException(
+                    REGISTRY_KEY + " must have the port 0 with " + count + " nodes, so that each gets its own.");
+        }
         var voter = HOST + ":" + ports.take();
         var common = defaults(count);
         common.put("controller.quorum.voters", CONTROLLER_ID + "@" + voter);
         common.putAll(config);
+        common.remove(REGISTRY_KEY);
         var directories = new Directories(folder, Uuid.random().toString(), common);
         var brokers = new ArrayList<EmbeddedNode>();
         for (int id = 1; id <= count; id++) {
-            brokers.add(directories.format(id, "broker", "PLAINTEXT://" + HOST + ":" + ports.take()));
+            brokers.add(directories.format(
+                    id, "broker", "PLAINTEXT://" + HOST + ":" + ports.take(), registryOfOneBroker(config, ports)));
         }
         return new EmbeddedClusterLayout(
-                List.of(directories.format(CONTROLLER_ID, "controller", "CONTROLLER://" + voter)), brokers);
+                List.of(directories.format(CONTROLLER_ID, "controller", "CONTROLLER://" + voter, Map.of())), brokers);
+    }
+
+    /** Replaces the port 0 by a reserved one, so that the URL is the same after a restart. */
+    private static Map<String, String> registryOfOneBroker(Map<String, String> config, ReservedPorts ports)
+            throws IOException {
+        var listeners = config.get(REGISTRY_KEY);
+        return listeners == null
+                ? Map.of()
+                : Map.of(REGISTRY_KEY, listeners.replaceFirst(":0(?=/?\\s*(,|$))", ":" + ports.take()));
     }
 
     private static Map<String, String> defaults(int count) {
@@ -98,10 +117,11 @@ record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> 
     }
 
     private record Directories(Path folder, String clusterId, Map<String, String> common) {
-        EmbeddedNode format(int id, String role, String listener) throws IOException {
+        EmbeddedNode format(int id, String role, String listener, Map<String, String> own) throws IOException {
             var directory = folder.resolve("node-" + id);
             DirectoryIdentity.format(directory, clusterId, id, Uuid.random());
             var keys = new LinkedHashMap<>(common);
+            keys.putAll(own);
             keys.put("process.roles", role);
             keys.put("node.id", Integer.toString(id));
             keys.put("listeners", listener);

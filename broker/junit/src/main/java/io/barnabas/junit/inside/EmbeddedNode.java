@@ -32,6 +32,12 @@ final class EmbeddedNode {
                 .orElseThrow(() -> new IllegalStateException("The key listeners has no listener named PLAINTEXT."));
     }
 
+    Optional<String> schemaRegistryUrl() {
+        return config.schemaRegistryListeners().stream()
+                .findFirst()
+                .map(listener -> listener.localUrl(listener.address().port()));
+    }
+
     boolean isRunning() {
         return broker != null;
     }

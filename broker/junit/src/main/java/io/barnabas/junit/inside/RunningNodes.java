@@ -1,6 +1,7 @@
 package io.barnabas.junit.inside;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -59,6 +60,11 @@ final class RunningNodes implements EmbeddedNodes {
     @Override
     public String address(int id) {
         return node(id).address();
+    }
+
+    @Override
+    public Optional<String> schemaRegistryUrl(int id) {
+        return node(id).schemaRegistryUrl();
     }
 
     @Override

@@ -16,6 +16,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LauncherTest {
     @Test
+    void aFileNamesItsOwnSchemaRegistry(@TempDir Path dir) {
+        var text = new ByteArrayOutputStream();
+        var to = new PrintStream(text, true, UTF_8);
+        var call = new LauncherInvocation(dir, dir, Map.of(), to, to, false);
+        assertEquals(1, Launcher.run(List.of("start", "server.properties", "--schema-registry"), call));
+        assertTrue(text.toString(UTF_8).contains("set schema.registry.listeners="), () -> text.toString(UTF_8));
+    }
+
+    @Test
     void mistakesAreExplained(@TempDir Path dir) {
         Map.of(
                         "start -deamon", "Did you mean -daemon?",

@@ -70,7 +70,8 @@ public final class SchemaLibraries {
                 parser = new LibraryFolder(FOLDER, SchemaLibraries.class, PACKAGE)
                         .open("com/squareup/wire/schema/Location.class")
                         .orElseThrow(() -> new SchemaException("The libraries for schemas are missing. The distribution"
-                                + " has them in libs/" + FOLDER + "; a broker that is embedded in a test has none."))
+                                + " has them in libs/" + FOLDER
+                                + "; a broker that is embedded in a test needs schemaRegistry = true."))
                         .loadClass(PACKAGE + "GuardedCodecs")
                         .asSubclass(SchemaParser.class)
                         .getConstructor()

@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.cluster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +54,11 @@ record ClusterStatus(
         var last = new AtomicReference<ClusterState>();
         int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption, call.clock())
                 .show(() -> last.updateAndGet(earlier -> call.state()));
+        if (node.isEmpty()) {
+            var urls = call.target().local().map(LocalCluster::registryUrls).orElse(List.of());
+            LocalRegistry.sentence(urls)
+                    .ifPresent(sentence -> report.tell("schemaRegistry", sentence, Map.of("urls", urls)));
+        }
         List<String> findings = List.of();
         // While nodes are down, further questions would only delay the report.
         if (node.isEmpty()

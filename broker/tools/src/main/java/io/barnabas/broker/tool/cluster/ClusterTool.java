@@ -10,6 +10,7 @@ import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.launch.HelpTexts;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.launch.LauncherOptions;
+import io.barnabas.broker.tool.launch.StartCommand;
 import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.protocol.ApiException;
 
@@ -30,7 +31,7 @@ public final class ClusterTool {
             new ClusterAction(
                     "start",
                     List.of("--nodes", "--port", NodeOverrides.OPTION, NodeOverrides.FILE_OPTION),
-                    FLAGS_OF_START,
+                    List.of("--wait", StartAndStop.SECURE, StartCommand.SCHEMA_REGISTRY),
                     StartAndStop::start),
             new ClusterAction("status", OF_START, List.of("--wait", StartAndStop.SECURE, JSON), ClusterStatus::run),
             new ClusterAction("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
@@ -258,6 +259,16 @@ public record LocalCluster(Path home) {
         return nodes().stream()
                 .flatMap(id -> clientListeners(settings(id)))
                 .map(listener -> Addresses.parse(listener, 0).get(0))
+                .toList();
+    }
+
+    /** One URL for each node whose file gives it a schema registry on a fixed port. */
+    List<String> registryUrls() {
+        return nodes().stream()
+                .flatMap(id -> settings(id).list(LocalRegistry.KEY).stream().limit(1))
+                .map(text -> AdminListener.parse(LocalRegistry.KEY, text))
+                .filter(listener -> listener.address().port() != 0)
+                .map(listener -> listener.localUrl(listener.address().port()))
                 .toList();
     }
 

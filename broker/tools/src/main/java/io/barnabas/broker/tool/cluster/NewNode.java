@@ -3,7 +3,6 @@ package io.barnabas.broker.tool.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,15 +56,17 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
     Map<String, String> listeners(Optional<Integer> firstPort, IntPredicate isFree) {
         var chosen = new LinkedHashMap<String, String>();
         var settings = cluster.settings(model());
-        var taken = takenPorts();
+        var taken = NodePorts.takenIn(cluster);
         var listeners = settings.list("listeners").stream()
                 .filter(listener -> isController
                         || settings.list("controller.listener.names").stream()
                                 .noneMatch(name -> listener.startsWith(name + "://")))
                 .toList();
         chosen.put("listeners", withNewPorts(listeners, firstPort, taken, isFree));
-        if (!settings.list("admin.listeners").isEmpty()) {
-            chosen.put("admin.listeners", withNewPorts(settings.list("admin.listeners"), firstPort, taken, isFree));
+        for (var key : List.of("admin.listeners", LocalRegistry.KEY)) {
+            if (!settings.list(key).isEmpty()) {
+                chosen.put(key, withNewPorts(settings.list(key), firstPort, taken, isFree));
+            }
         }
         return chosen;
     }
@@ -89,36 +90,18 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
         }
     }
 
-    /** The ports of stopped nodes are free, but not for long. */
-    private Set<Integer> takenPorts() {
-        var taken = new HashSet<Integer>();
-        for (int other : cluster.nodes()) {
-            for (var key : List.of("listeners", "admin.listeners")) {
-                cluster.settings(other).list(key).forEach(listener -> taken.add(port(listener)));
-            }
-        }
-        return taken;
-    }
-
     private static String withNewPorts(
             List<String> listeners, Optional<Integer> firstPort, Set<Integer> taken, IntPredicate isFree) {
         var changed = new ArrayList<String>();
         for (var listener : listeners) {
-            int port = port(listener) == 0
+            int port = NodePorts.portOf(listener) == 0
                     ? 0
                     : NodePorts.next(
-                            firstPort.orElse(port(listener)), each -> !taken.contains(each) && isFree.test(each));
+                            firstPort.orElse(NodePorts.portOf(listener)),
+                            each -> !taken.contains(each) && isFree.test(each));
             taken.add(port);
             changed.add(listener.substring(0, listener.lastIndexOf(':') + 1) + port);
         }
         return String.join(",", changed);
-    }
-
-    private static int port(String listener) {
-        var port = listener.substring(listener.lastIndexOf(':') + 1);
-        if (!port.matches("[0-9]{1,5}")) {
-            throw new CommandRefusedException("The listener " + listener + " does not end with a port.");
-        }
-        return Integer.parseInt(port);
     }
 }

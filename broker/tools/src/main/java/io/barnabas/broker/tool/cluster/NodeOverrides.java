@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 import io.barnabas.broker.config.BrokerConfig;
@@ -15,13 +16,18 @@ import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.launch.LauncherOptions;
+import io.barnabas.broker.tool.launch.StartCommand;
 import io.barnabas.broker.tool.security.ClientFile;
 
-/** The settings that {@code cluster start} writes into the files of local nodes, where later starts find them. */
-record NodeOverrides(Map<String, String> values) {
+/**
+ * The settings that {@code cluster start} writes into the files of local nodes, where later starts find them.
+ *
+ * @param chosenByNode what the command has chosen for single nodes. The user's values override it
+ */
+record NodeOverrides(Map<String, String> values, Map<Integer, Map<String, String>> chosenByNode) {
     static final String OPTION = "--override";
     static final String FILE_OPTION = "--override-file";
-    static final NodeOverrides NONE = new NodeOverrides(Map.of());
+    static final NodeOverrides NONE = new NodeOverrides(Map.of(), Map.of());
 
     /** The formatted directories depend on these. */
     private static final Set<String> FIXED = Set.of(
@@ -35,7 +41,8 @@ record NodeOverrides(Map<String, String> values) {
             "controller.quorum.voters",
             "controller.quorum.bootstrap.servers");
 
-    private static final Set<String> OF_ONE_NODE = Set.of("listeners", "advertised.listeners", "admin.listeners");
+    private static final Set<String> OF_ONE_NODE =
+            Set.of("listeners", "advertised.listeners", "admin.listeners", LocalRegistry.KEY);
 
     static NodeOverrides of(LauncherOptions options, Path here, boolean namesNode) {
         var values = new TreeMap<String, String>();
@@ -60,10 +67,23 @@ record NodeOverrides(Map<String, String> values) {
             if (OF_ONE_NODE.contains(key) && !namesNode) {
                 throw new CommandRefusedException(
                         "Each node has its own " + key + ". Set it for one stopped node of an existing cluster:"
-                                + " \"barnabas cluster start N " + OPTION + " " + key + "=...\".");
+                                + " \"barnabas cluster start N " + OPTION + " " + key + "=...\"."
+                                + (key.equals(LocalRegistry.KEY)
+                                        ? " " + StartCommand.SCHEMA_REGISTRY + " chooses it for all."
+                                        : ""));
             }
         }
-        return new NodeOverrides(values);
+        return new NodeOverrides(values, Map.of());
+    }
+
+    NodeOverrides with(Map<Integer, Map<String, String>> chosen) {
+        return new NodeOverrides(values, chosen);
+    }
+
+    private Map<String, String> valuesOf(int id) {
+        var all = new TreeMap<>(chosenByNode.getOrDefault(id, Map.of()));
+        all.putAll(values);
+        return all;
     }
 
     /** Refuses if a new node with this configuration could not take the settings. */
@@ -75,12 +95,14 @@ record NodeOverrides(Map<String, String> values) {
     void apply(LocalCluster cluster, List<Integer> nodes, IntPredicate runs, LauncherInvocation call)
             throws IOException {
         var changing = nodes.stream()
-                .filter(id -> !ConfigFile.read(cluster.file(id)).entrySet().containsAll(values.entrySet()))
+                .filter(id -> !ConfigFile.read(cluster.file(id))
+                        .entrySet()
+                        .containsAll(valuesOf(id).entrySet()))
                 .toList();
         var warnings = new LinkedHashSet<String>();
         for (int id : changing) {
             cluster.needOwnData(id);
-            warnings.addAll(BrokerConfig.load(cluster.file(id), values).warnings());
+            warnings.addAll(BrokerConfig.load(cluster.file(id), valuesOf(id)).warnings());
             if (runs.test(id)) {
                 throw new CommandRefusedException(
                         "Node " + id + " is running with other settings. Run \"barnabas cluster stop"
@@ -88,18 +110,20 @@ record NodeOverrides(Map<String, String> values) {
                                 + "\", and repeat this command.");
             }
         }
+        var keys = new TreeSet<String>();
         for (int id : changing) {
             // A value may be a secret.
             var file = new NodeFile(cluster.file(id)).forOwnerOnly();
-            values.forEach(file::set);
+            valuesOf(id).forEach(file::set);
+            keys.addAll(valuesOf(id).keySet());
             file.write(cluster.file(id));
         }
         warnings.stream()
-                .filter(warning -> values.keySet().stream().anyMatch(warning::contains))
+                .filter(warning -> keys.stream().anyMatch(warning::contains))
                 .forEach(warning -> call.err().println("Warning: " + TerminalEscapes.name(warning)));
         if (!changing.isEmpty()) {
             call.out()
-                    .println("Saved " + String.join(", ", values.keySet()) + " for this and later starts of "
+                    .println("Saved " + String.join(", ", keys) + " for this and later starts of "
                             + (changing.size() == 1 ? "node " : "the nodes ") + NodeChangeReport.ids(changing) + ".");
         }
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,5 +74,24 @@ record NodePorts(int clients, int controller, int brokers, int page) {
         } catch (IOException inUse) {
             return false;
         }
+    }
+
+    /** The ports in the files of a cluster. Those of stopped nodes are free, but not for long. */
+    static Set<Integer> takenIn(LocalCluster cluster) {
+        var taken = new HashSet<Integer>();
+        for (int id : cluster.nodes()) {
+            for (var key : List.of("listeners", "admin.listeners", LocalRegistry.KEY)) {
+                cluster.settings(id).list(key).forEach(listener -> taken.add(portOf(listener)));
+            }
+        }
+        return taken;
+    }
+
+    static int portOf(String listener) {
+        var port = listener.substring(listener.lastIndexOf(':') + 1).replaceFirst("/$", "");
+        if (!port.matches("[0-9]{1,5}")) {
+            throw new CommandRefusedException("The listener " + listener + " does not end with a port.");
+        }
+        return Integer.parseInt(port);
     }
 }

@@ -127,6 +127,7 @@ final class NodeProcesses {
                 .map(AdminListener::parse)
                 .ifPresent(page -> call.out()
                         .println("The web UI is at " + page.url(page.address().port())));
+        LocalRegistry.sentence(cluster.registryUrls()).ifPresent(call.out()::println);
         return 0;
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.launch.LauncherOptions;
+import io.barnabas.broker.tool.launch.StartCommand;
 
 /** The commands start, stop and kill, which work on the processes of a cluster on this machine. */
 final class StartAndStop {
@@ -21,7 +22,12 @@ final class StartAndStop {
         var overrides = NodeOverrides.of(call.options(), call.invocation().here(), node.isPresent());
         boolean isNew = createIfNew(cluster, call.options(), node, overrides, call.invocation());
         var processes = processes(call);
-        overrides.apply(cluster, node.map(List::of).orElseGet(cluster::nodes), processes::isAlive, call.invocation());
+        var nodes = node.map(List::of).orElseGet(cluster::nodes);
+        if (call.options().has(StartCommand.SCHEMA_REGISTRY)) {
+            overrides = overrides.with(new LocalRegistry(cluster)
+                    .missingSettings(nodes, call.options().port(1), NodePorts::isFree));
+        }
+        overrides.apply(cluster, nodes, processes::isAlive, call.invocation());
         int code = processes.start(node);
         if (code == 0 && node.isEmpty() && Files.exists(cluster.adminFile())) {
             call.invocation().out().print(new SecureCluster(cluster).nextSteps(isNew));

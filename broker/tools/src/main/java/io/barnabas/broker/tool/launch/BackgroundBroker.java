@@ -141,7 +141,8 @@ public final class BackgroundBroker {
             throws IOException, InterruptedException {
         var state = watch(warnings, waitsForController);
         log.takeWarnings().forEach(warnings);
-        return "The broker is " + state + ". Process: " + process.pid() + ". Log: " + file;
+        return "The broker is " + state + ". Process: " + process.pid() + ". Log: " + file
+                + log.registry().map("\n"::concat).orElse("");
     }
 
     private String watch(Consumer<String> warnings, boolean waitsForController)

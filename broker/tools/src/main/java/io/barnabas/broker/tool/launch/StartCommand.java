@@ -14,6 +14,8 @@ import io.barnabas.broker.tool.process.NodeSettings;
  * broker in the foreground itself, so that this needs only one JVM.
  */
 public final class StartCommand {
+    public static final String SCHEMA_REGISTRY = "--schema-registry";
+
     private static final Pattern OVERRIDE = Pattern.compile("[^=]+=.*", Pattern.DOTALL);
 
     private StartCommand() {}
@@ -25,7 +27,7 @@ public final class StartCommand {
                 command,
                 words,
                 List.of("--port", "--data", "--override", "-name"),
-                List.of("-daemon", "--daemon", "-loggc", "--version"));
+                List.of("-daemon", "--daemon", "-loggc", "--version", SCHEMA_REGISTRY));
         if (options.wantsHelp()) {
             call.out().print(HelpTexts.of(command));
             return 0;
@@ -42,9 +44,16 @@ public final class StartCommand {
                         "--port and --data cannot be used with a configuration file: set listeners and log.dirs in "
                                 + given.get() + ".");
             }
+            if (options.has(SCHEMA_REGISTRY)) {
+                throw options.wrong(SCHEMA_REGISTRY + " cannot be used with a configuration file: set"
+                        + " schema.registry.listeners=http://127.0.0.1:8081 in " + given.get() + ".");
+            }
             arguments.add(file.toString());
         } else if (command.equals("start")) {
             options.port(0).ifPresent(port -> arguments.add("--port=" + port));
+            if (options.has(SCHEMA_REGISTRY)) {
+                arguments.add(SCHEMA_REGISTRY);
+            }
             var data = call.dataDirectory(options.value("--data"), "data");
             arguments.add("--data=" + data);
             overrides.add("log.dirs=" + data);

@@ -21,6 +21,7 @@ public final class StartLog {
     private static final int LAST_LINES_WITH_SETTINGS = 300;
     private static final int BYTES_PER_READ = 1 << 20;
     private static final Pattern ADDRESSES = Pattern.compile(" Clients can connect to (\\S+(?:, \\S+)*)\\. ");
+    private static final Pattern REGISTRY = Pattern.compile(" (The schema registry is at \\S+\\d(?:, \\S+\\d)*)");
     private static final Pattern WAITING = Pattern.compile(" (Waiting until one of the controllers .*) \\(");
     private static final Pattern STACK_FRAME = Pattern.compile("\t+(at |\\.{3} \\d+ more)");
     private static final Pattern WARNING = Pattern.compile("^barnabas: | (WARN|ERROR) ");
@@ -34,6 +35,7 @@ public final class StartLog {
     private long position;
     private boolean hasStarted;
     private Optional<String> addresses = Optional.empty();
+    private Optional<String> registry = Optional.empty();
     private Optional<String> waitForController = Optional.empty();
 
     /** Skips what the file has now. */
@@ -82,6 +84,7 @@ public final class StartLog {
         }
         hasStarted |= line.contains("Kafka Server started");
         addresses = addresses.or(() -> find(ADDRESSES, line));
+        registry = registry.or(() -> find(REGISTRY, line));
         waitForController = line.contains(" Received the metadata ")
                 ? Optional.empty()
                 : find(WAITING, line).or(() -> waitForController);
@@ -102,6 +105,11 @@ public final class StartLog {
     /** Where clients can connect. */
     Optional<String> addresses() {
         return addresses;
+    }
+
+    /** The broker's sentence about its schema registry, if it has one. */
+    Optional<String> registry() {
+        return registry;
     }
 
     /** The broker's sentence, as long as it waits for a controller. */

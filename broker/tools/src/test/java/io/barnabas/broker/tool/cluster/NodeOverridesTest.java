@@ -74,12 +74,43 @@ class NodeOverridesTest {
         assertEquals(0, printed.size(), "The same command can be repeated while the nodes run");
     }
 
+    @Test
+    void eachNodeGetsItsOwnSchemaRegistryOnce() throws IOException {
+        var cluster = threeNodes();
+        var registry = new LocalRegistry(cluster);
+        var overrides = NodeOverrides.NONE.with(
+                registry.missingSettings(cluster.nodes(), Optional.empty(), port -> port != 8082));
+
+        assertThrows(
+                CommandRefusedException.class,
+                () -> overrides.apply(cluster, cluster.nodes(), id -> id == 3, invocation()));
+        assertEquals(List.of(), cluster.registryUrls());
+
+        overrides.apply(cluster, cluster.nodes(), id -> false, invocation());
+        assertEquals(
+                List.of("http://127.0.0.1:8081", "http://127.0.0.1:8084", "http://127.0.0.1:8085"),
+                cluster.registryUrls());
+        assertEquals(Map.of(), registry.missingSettings(cluster.nodes(), Optional.empty(), port -> true));
+        var ofFourth = new NewNode(cluster, 4, true).listeners(Optional.empty(), port -> port != 8082);
+        assertEquals("http://127.0.0.1:8086", ofFourth.get(LocalRegistry.KEY));
+    }
+
+    @Test
+    void aSchemaRegistryHasTheNodesTlsAndNoPortOfAStoppedNode() throws IOException {
+        var cluster = threeNodes();
+        new NodeFile(cluster.file(2)).set("ssl.keystore.location", "node.p12").write(cluster.file(2));
+        assertEquals(
+                Map.of(2, Map.of(LocalRegistry.KEY, "https://127.0.0.1:9098")),
+                new LocalRegistry(cluster).missingSettings(List.of(2), Optional.of(9092), port -> true));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "num.partitions=many,num.partitions",
         "num.partitions=0 --secure,num.partitions",
         "node.id=7,cannot be overridden",
         "listeners=A://:1,Each node has its own",
+        "schema.registry.listeners=http://:1,--schema-registry chooses",
         "num.partitions,needs KEY=VALUE",
         "=1,not the key"
     })
