@@ -39,10 +39,7 @@ record RestoredSchemaIds(BackupContext context, BackupName name, BackupData back
             findings.note(
                     "Without the backup's topic _schemas, records that have the id of a schema cannot be decoded.");
         }
-        boolean isServed = context.config()
-                .text("schema.registry.listeners")
-                .filter(text -> !text.isBlank())
-                .isPresent();
+        boolean isServed = !context.config().schemaRegistryListeners().isEmpty();
         if (!usedRegistry(backup) && !image.schemaTopic().wasUsed() && !(isServed && (hasSchemas || !isOwn))) {
             // Such a cluster keeps its feature level. If it uses the registry later, that begins with a gap.
             return 0;

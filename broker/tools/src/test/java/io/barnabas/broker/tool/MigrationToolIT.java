@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,8 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.testing.ForeignRegistry;
+import io.barnabas.broker.testing.KnownSchemas;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.metadata.StoredMetadata;
 import io.barnabas.metadata.image.BarnabasImage;
@@ -34,6 +37,7 @@ import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.schema.SchemaTopic;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -144,6 +148,28 @@ class MigrationToolIT {
         assertEquals(0, run("hand-back", file, "--yes").code());
         var report = run("adopt", file);
         assertTrue(report.out().contains("Topic moved: message.format.version will be ignored"), report::toString);
+    }
+
+    @Test
+    void schemasAreReleasedForKafkaAndKeepTheirIdsInAnAdoption() throws Exception {
+        var known = new KnownSchemas();
+        var registry = Map.of(KnownSchemas.LISTENERS, KnownSchemas.ANY_PORT, "offsets.topic.replication.factor", "1");
+        var withStore = new HashMap<>(TieredTopics.brokerSettings(home.resolve("store")));
+        withStore.putAll(registry);
+        try (var broker = Broker.start(BrokerConfig.load(file, withStore), () -> {});
+                var topics = new TieredTopics("127.0.0.1:" + broker.port("PLAINTEXT"))) {
+            known.register(broker.schemaRegistryUrl(), "Ours");
+            topics.set(SchemaTopic.NAME, "remote.storage.enable", "true");
+        }
+        var handedBack = run("hand-back", file, "--yes");
+        assertTrue(handedBack.out().contains("no schema registry"), handedBack::toString);
+        var adopted = run("adopt", file, "--yes");
+        assertTrue(adopted.out().contains("schema take-over"), adopted::toString);
+
+        try (var broker = Broker.start(BrokerConfig.load(file, registry), () -> {})) {
+            new ForeignRegistry("127.0.0.1:" + broker.port("PLAINTEXT"), known).register();
+            known.assertServedBy(broker.schemaRegistryUrl());
+        }
     }
 
     @Test

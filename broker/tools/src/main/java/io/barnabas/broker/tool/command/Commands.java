@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.command;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.text.Spelling;
@@ -56,7 +57,9 @@ public final class Commands {
             case "group" -> GroupCommands.ALL;
             case "groups" -> List.of(RebalancesCommand.GROUPS);
             case "transaction" -> TransactionCommands.ALL;
-            case "schema" -> SchemaCommands.ALL;
+            case "schema" ->
+                Stream.concat(SchemaCommands.ALL.stream(), SchemaWriterCommands.ALL.stream())
+                        .toList();
             case "config" -> ConfigCommands.ALL;
             case "user" -> UserCommands.ALL;
             case "acl" -> AclCommands.ALL;

@@ -41,6 +41,10 @@ final class MirrorPair implements AutoCloseable {
             return broker.bootstrapServers();
         }
 
+        String registry() {
+            return broker.broker().schemaRegistryUrl();
+        }
+
         /** The caller closes it. */
         Client client() {
             return new Client(Addresses.parse(servers(), 0), "test", 0, (int) Running.PATIENCE.toMillis());
