@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -194,15 +195,17 @@ final class BackupDrill {
     }
 
     /** Ends the old cluster. The new one has weaker defaults, and a producer that has begun before the restore. */
-    void restoreIntoNewCluster() {
+    void restoreIntoNewCluster(Optional<RegistryLoad> schemas) {
         isOver = true;
         cluster.machines().stream()
                 .filter(SimulatedMachine::isUp)
                 .forEach(machine -> cluster.takeDown(machine, Crash.KILL));
         var network = new SimulatedNetwork(events, "restored");
         network.reach(afterDisaster);
+        int size = (int) events.between(1, 2);
+        var settings = TieringRun.storeSettings(events, true);
         var fresh = new SimulatedCluster(
-                network, (int) events.between(1, 2), false, 1, TieringRun.storeSettings(events, true));
+                network, size, false, 1, schemas.isPresent() ? RegistryLoad.enable(network, settings) : settings);
         time.drive(fresh);
         afterDisaster.faults().failSome(recipe.has(Ingredient.STORE_OUTAGES) ? 0.01 : 0);
         operate(fresh, client -> {
@@ -212,8 +215,10 @@ final class BackupDrill {
                             .thenCompose(done ->
                                     producer.write(shop.invoices.topic(), new TopicClient.KeyValue("early", "invoice")))
                             .thenCompose(offset -> producer.end(true))
-                            .thenAccept(isCommitted ->
-                                    assertTrue(isCommitted, "The restore has fenced a running producer"))));
+                            .thenAccept(
+                                    isCommitted -> assertTrue(isCommitted, "The restore has fenced a running producer"))
+                            .thenCompose(done -> schemas.map(registry -> registry.auditRestore(fresh, backup))
+                                    .orElse(completedFuture(null)))));
         });
         await("a backup is restored into a new cluster");
         promises.checkUncommitted(invoicesAfterLoss);

@@ -98,7 +98,7 @@ final class EverythingLoad {
             keys = Optional.of(new KeyedProducer(cluster, watch(KEYS, 0), recipe::isOver));
             keys.ifPresent(begin);
         }
-        if (recipe.has(Ingredient.COMPACTION) || recipe.has(Ingredient.BACKUPS)) {
+        if (recipe.has(Ingredient.COMPACTION) || recipe.has(Ingredient.BACKUPS) || recipe.has(Ingredient.SCHEMAS)) {
             compact();
         }
         if (recipe.has(Ingredient.RECREATED_TOPICS)) {

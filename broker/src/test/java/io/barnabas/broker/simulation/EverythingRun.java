@@ -35,9 +35,10 @@ final class EverythingRun {
         if (recipe.has(Ingredient.TIERING)) {
             network.reach(new SimulatedStore(events));
         }
+        var settings = recipe.has(Ingredient.SCHEMAS) ? RegistryLoad.enable(network, settings()) : settings();
         events.log("min.insync.replicas is " + minInsyncReplicas + ", and the levels are " + network.initialLevels());
         cluster = new SimulatedCluster(
-                network, BrokerFates.VOTERS, recipe.has(Ingredient.FSYNC), minInsyncReplicas, settings());
+                network, BrokerFates.VOTERS, recipe.has(Ingredient.FSYNC), minInsyncReplicas, settings);
         Stream.of(Ingredient.FSYNC, Ingredient.SEVERAL_DIRECTORIES, Ingredient.OLD_FEATURE_LEVELS)
                 .forEach(recipe::arose);
         time.drive(cluster);
@@ -114,7 +115,11 @@ final class EverythingRun {
 
         var operator = new EverythingOperator(cluster, recipe, this::begin);
         var faults = new EverythingFaults(cluster, recipe, operator);
+        Optional<RegistryLoad> schemas = recipe.has(Ingredient.SCHEMAS)
+                ? Optional.of(new RegistryLoad(time, cluster, recipe))
+                : Optional.empty();
         load.start();
+        schemas.ifPresent(registry -> registry.start(this::begin));
         backups.ifPresent(BackupDrill::start);
         operator.plan(minInsyncReplicas);
         faults.plan();
@@ -123,6 +128,7 @@ final class EverythingRun {
         faults.end();
 
         lookAfter(operator);
+        schemas.ifPresent(RegistryLoad::finish);
         await("the clients are done", this::areClientsDone);
         backups.ifPresent(BackupDrill::finish);
         await("the cluster has healed", this::hasHealed);
@@ -130,7 +136,8 @@ final class EverythingRun {
         load.beginAudit();
         await("the audit has ended", this::areClientsDone);
         load.endAudit();
-        backups.ifPresent(BackupDrill::restoreIntoNewCluster);
+        schemas.ifPresent(RegistryLoad::audit);
+        backups.ifPresent(drill -> drill.restoreIntoNewCluster(schemas));
     }
 
     private void lookAfter(EverythingOperator operator) {

@@ -21,7 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /**
  * Runs clusters in which each seed turns on a random subset of all {@link Ingredient}s. An acknowledged record may
  * disappear only if no disk and no object has it any more ({@link DestroyedRecords}), deleted keys stay deleted, and the
- * cluster heals when the faults end. Backups keep their promises ({@link BackupPromises}).
+ * cluster heals when the faults end. Backups keep their promises ({@link BackupPromises}), and so does the schema
+ * registry ({@link RegistryLedger}).
  */
 @Tag("suite-simulations")
 class EverythingSimulation {
@@ -56,14 +57,19 @@ class EverythingSimulation {
     @Test
     void seedsThatOnceFailedPass() {
         LongStream.of(34, 39, 56, 1178, 1229, 2086, 1_798_685_894_352L, 1_798_685_894_500L, 3058)
-                .forEach(
-                        seed -> run(seed, Set.of(Ingredient.BACKUPS, Ingredient.RESTORES, Ingredient.DAMAGED_OBJECTS)));
+                .forEach(seed -> run(
+                        seed,
+                        Set.of(
+                                Ingredient.BACKUPS,
+                                Ingredient.RESTORES,
+                                Ingredient.DAMAGED_OBJECTS,
+                                Ingredient.SCHEMAS)));
     }
 
     /** An elected leader needed objects that the store had lost. In the last, an operator replaced a repair. */
     @Test
     void seedsWithBackupsThatOnceFailedPass() {
-        LongStream.of(1, 6, 63, 1_798_698_596_163L, 72).forEach(this::run);
+        LongStream.of(1, 6, 63, 1_798_698_596_163L, 72).forEach(seed -> run(seed, Set.of(Ingredient.SCHEMAS)));
     }
 
     @Test

@@ -14,6 +14,8 @@ enum Ingredient {
     FSYNC,
     SEVERAL_DIRECTORIES,
     OLD_FEATURE_LEVELS,
+    /** The schema registry. */
+    SCHEMAS,
 
     JOBS,
     REPAIRS,

@@ -65,8 +65,12 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     ScriptedCluster(long seed, int minInsyncReplicas, Map<String, String> settings) {
-        events = new EventQueue(seed);
-        cluster = new SimulatedCluster(events, 3, false, minInsyncReplicas, settings);
+        this(new SimulatedNetwork(new EventQueue(seed)), minInsyncReplicas, settings);
+    }
+
+    ScriptedCluster(SimulatedNetwork network, int minInsyncReplicas, Map<String, String> settings) {
+        events = network.events();
+        cluster = new SimulatedCluster(network, 3, false, minInsyncReplicas, settings);
         await("all nodes serve clients", () -> isServing(1) && isServing(2) && isServing(3));
     }
 

@@ -32,6 +32,7 @@ import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lifelines;
+import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.security.acl.EnforcedAcls;
 import io.barnabas.broker.telemetry.ScrapedGauge;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -292,6 +293,11 @@ final class SimulatedNode {
     /** The replica of a partition on this node; null if there is none. */
     Partition partition(TopicPartition partition) {
         return broker.partitions() == null ? null : broker.partitions().find(partition);
+    }
+
+    /** Precondition: the node serves, and has a registry. */
+    RegistryStore registryStore() {
+        return broker.registryStore().orElseThrow();
     }
 
     /** Compacts the logs that need it, unless the process cannot run now. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -79,6 +80,23 @@ class QuorumFaultTest {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Test
+    void onlyALeaderWithAMajorityIsConfirmed() throws Exception {
+        try (var cluster = new FaultyCluster(home, 3)) {
+            Await.until("the leader is confirmed", () -> isConfirmed(cluster.quorum(cluster.awaitLeader())));
+            int leader = cluster.awaitLeader();
+            cluster.network().isolate(leader);
+            assertFalse(isConfirmed(cluster.quorum(leader)));
+        }
+    }
+
+    private static boolean isConfirmed(Quorum quorum) {
+        return quorum.confirmLead()
+                .handle((done, failure) -> failure == null)
+                .toCompletableFuture()
+                .join();
     }
 
     @Test

@@ -74,7 +74,13 @@ public final class SchemaLogClient {
                 .replicationFactor(replicationFactor);
         return controller.ask(request).thenAccept(answer -> {
             SchemaTopicResponse response = answer.response();
-            requireSuccess(response.errorCode(), response.errorMessage());
+            boolean lacksBrokers = response.errorCode() == ErrorCode.INVALID_REPLICATION_FACTOR.code();
+            requireSuccess(
+                    response.errorCode(),
+                    lacksBrokers
+                            ? "It needs " + replicationFactor
+                                    + " brokers. Start more, or lower offsets.topic.replication.factor."
+                            : response.errorMessage());
         });
     }
 

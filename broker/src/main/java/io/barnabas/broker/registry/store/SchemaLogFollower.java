@@ -211,10 +211,12 @@ final class SchemaLogFollower {
             read();
             return;
         }
-        publish();
         if (response.highWatermark() < 0) {
             readLater("The new leader of _schemas waits for its followers.");
-        } else if (!answer(round, response)) {
+            return;
+        }
+        publish();
+        if (!answer(round, response)) {
             readLater("A transaction is open in _schemas.");
         } else if (confirmed.isEmpty()) {
             awaitRecords(leader);

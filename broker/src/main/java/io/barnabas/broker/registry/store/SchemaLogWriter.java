@@ -60,7 +60,7 @@ final class SchemaLogWriter {
             }
             try {
                 store(current, round);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 fail(round, e);
             }
         });
