@@ -1,0 +1,69 @@
+package io.barnabas.broker.registry.rest;
+
+import io.barnabas.broker.registry.state.CompactedLogs;
+import io.barnabas.broker.registry.state.RegistryDecision;
+import io.barnabas.broker.registry.state.RegistryImage;
+import io.barnabas.broker.registry.state.RegistryRecord;
+import io.barnabas.broker.registry.store.RegistryStore;
+import io.barnabas.broker.registry.store.RegistryStoreException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A store without a topic, which a test can hold back. */
+final class MemoryRegistryStore implements RegistryStore {
+    final List<RegistryRecord> log = new ArrayList<>();
+    RegistryImage committed = RegistryImage.EMPTY;
+    boolean isFollowing;
+
+    /** What {@link #image} returns, unless it is null. */
+    RegistryImage behind;
+
+    RegistryStoreException.Reason readFault;
+    RegistryStoreException.Reason writeFault;
+
+    /** One runs between the two decisions of each write. */
+    final ArrayDeque<Runnable> races = new ArrayDeque<>();
+
+    void append(List<RegistryRecord> records) {
+        log.addAll(records);
+        committed = committed.applyAll(records);
+    }
+
+    /** Goes on as a broker that has started after a complete compaction. */
+    void compact() {
+        committed = CompactedLogs.replay(log, log.size(), true);
+    }
+
+    @Override
+    public RegistryImage image() {
+        return behind == null ? committed : behind;
+    }
+
+    @Override
+    public boolean isFollowing() {
+        return isFollowing;
+    }
+
+    @Override
+    public CompletionStage<RegistryImage> current() {
+        return unless(readFault);
+    }
+
+    @Override
+    public <T> CompletionStage<T> write(Function<RegistryImage, RegistryDecision<T>> decide) {
+        Optional.ofNullable(races.poll()).ifPresent(Runnable::run);
+        return unless(writeFault).thenApply(decide).thenApply(decision -> {
+            append(decision.records());
+            return decision.answer();
+        });
+    }
+
+    private CompletionStage<RegistryImage> unless(RegistryStoreException.Reason fault) {
+        return fault == null ? CompletableFuture.completedStage(committed) : CompletableFuture.failedStage(new RegistryStoreException(fault, "The store is at fault."));
+    }
+}

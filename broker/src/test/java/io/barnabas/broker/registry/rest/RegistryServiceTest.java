@@ -1,0 +1,85 @@
+package io.barnabas.broker.registry.rest;
+
+import io.barnabas.broker.registry.store.RegistryStoreException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Requests meet a store that is behind, at fault, or changed by others. */
+class RegistryServiceTest {
+    private final TestRegistry registry = new TestRegistry();
+    private final MemoryRegistryStore store = registry.store;
+
+    @Test
+    void aBrokerThatIsBehindNeverSaysNotFound() {
+        registry.expect("POST /subjects/a/versions $INT");
+        store.behind = store.committed;
+        registry.expect("""
+                POST /subjects/a/versions $LONG
+                POST /subjects/:.c:b/versions $STRING
+                GET /schemas/ids/2/schema -> 'long'
+                GET /schemas/ids/1/schema?subject=b -> 'string'
+                GET /subjects/a/versions/latest -> {'version':2}
+                """);
+        store.readFault = RegistryStoreException.Reason.NO_LEADER;
+        registry.expect("""
+                GET /schemas/ids/1/schema -> 'int'
+                GET /schemas/ids/1/schema?subject=a&format=serialized -> 'int'
+                GET /schemas/guids/ef524ea1-b91e-7317-3d93-8ade36c1db32 -> {'schema':$INT}
+                GET /schemas/ids/1/schema?subject=b -> error 50004
+                GET /schemas/ids/2 -> error 50004
+                GET /schemas/ids/2?subject=a -> error 50004
+                GET /subjects -> error 50004
+                GET /config/a -> error 50004
+                POST /subjects/a/versions $INT -> error 50004
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FAILED, 50001", "TIMEOUT, 50002", "NO_LEADER, 50004", "READ_ONLY, 42205", "TOO_LARGE, 42209"})
+    void eachFaultOfTheStoreHasItsCode(RegistryStoreException.Reason fault, int code) {
+        store.writeFault = fault;
+        registry.expect("POST /subjects/a/versions $INT -> error " + code);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            POST /subjects/b/versions $STRING | {'id':3,'version':2}
+            POST /subjects/a/versions $LONG | {'id':2,'version':2}
+            POST /subjects/a/versions $DOUBLE | error 40901
+            PUT /config {'compatibility':'FULL'} | error 40901
+            PUT /mode {'mode':'READONLY'} | error 42205
+            PUT /config/a {'alias':'b'} | {'subject':'b'}
+            """)
+    void aRegistrationSeesWhatCameBetweenItsCheckAndItsAppend(String race, String answer) {
+        registry.expect("POST /subjects/a/versions $INT");
+        store.races.add(() -> registry.expect(race));
+        registry.expect("POST /subjects/a/versions $LONG -> " + answer);
+    }
+
+    @Test
+    void aReferenceAndItsDeletionExcludeEachOther() {
+        var refer = "POST /subjects/whole/versions {'schema':$WHOLE,'references':$TO_PART}";
+        registry.expect("POST /subjects/part/versions $PART");
+        store.races.add(() -> registry.expect(refer));
+        registry.expect("DELETE /subjects/part -> error 42206\nDELETE /subjects/whole");
+        store.races.add(() -> registry.expect("DELETE /subjects/part"));
+        registry.expect(refer + " -> error 42201");
+    }
+
+    @Test
+    void aFollowerIsReadOnly() {
+        registry.stored("a", 1, 1, "'schema':$INT");
+        store.isFollowing = true;
+        registry.expect("""
+                GET /mode -> {'mode':'READONLY'}
+                POST /subjects/a/versions $INT -> {'id':1}
+                PUT /config/a {'compatibility':'BACKWARD'}
+                POST /subjects/a/versions $LONG -> error 42205 barnabas schema take-over
+                PUT /mode {'mode':'READWRITE'} -> error 42205 barnabas schema take-over
+                DELETE /subjects/a -> error 42205 barnabas schema take-over
+                """);
+        assertEquals(1, store.log.size());
+    }
+}
