@@ -72,7 +72,7 @@ public final class ConfigRules {
         return !scope.isContext()
                 && settings.equals(JsonFields.EMPTY.with(SubjectConfig.LEVEL, level.name()))
                 && access.allows(AclOperation.WRITE, scope)
-                && (view.isFollowing() || !access.allows(AclOperation.ALTER_CONFIGS, scope));
+                && (view.isFollowing() || SubjectMode.inForce(image, scope).isReadOnly() || !access.allows(AclOperation.ALTER_CONFIGS, scope));
     }
 
     private void requireAlias(QualifiedSubject scope, QualifiedSubject target) {

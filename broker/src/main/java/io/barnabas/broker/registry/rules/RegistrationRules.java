@@ -1,8 +1,5 @@
 package io.barnabas.broker.registry.rules;
 
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.registry.state.QualifiedSubject;
 import io.barnabas.broker.registry.state.RegistryDecision;
@@ -10,8 +7,11 @@ import io.barnabas.broker.registry.state.RegistryError;
 import io.barnabas.broker.registry.state.RegistryException;
 import io.barnabas.broker.registry.state.RegistryImage;
 import io.barnabas.broker.registry.state.SchemaContent;
+import io.barnabas.broker.registry.state.SchemaDigest;
 import io.barnabas.broker.registry.state.StoredVersion;
 import io.barnabas.protocol.acl.AclOperation;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Gives schemas their ids and versions. */
 public final class RegistrationRules {
@@ -66,7 +66,7 @@ public final class RegistrationRules {
                     + number + ", not " + request.version() + ".");
         }
         schema.requireValid();
-        var content = withinLimits(schema, schema.completed().withText(schema.printed()));
+        var content = storable(schema, schema.completed().withText(schema.printed()));
         var problems = view.compatibility().problems(schema);
         if (!problems.isEmpty()) {
             throw RegistryError.INCOMPATIBLE.exception("The schema is incompatible with the subject '" + subject
@@ -86,7 +86,7 @@ public final class RegistrationRules {
             throw RegistryError.NOT_PERMITTED.exception(
                     "The subject '" + subject + "' is in the mode IMPORT, so a registration needs an id.");
         }
-        view.access().requireOperator("import a schema");
+        view.access().requireOperator("import a schema"); schema.requireReferences(VersionFilter.ALL);
         int number = request.version() > 0 ? request.version() : nextVersion(subject);
         var occupant = image.versions(subject).get(number);
         if (occupant != null && !schema.isSameAs(occupant)) {
@@ -108,7 +108,7 @@ public final class RegistrationRules {
                         subject,
                         number,
                         request.id(),
-                        withinLimits(schema, schema.given().withText(text))))
+                        storable(schema, schema.given().withText(text))))
                 .filter(version -> !image.hadOtherSchema(version))
                 .findFirst()
                 .orElseThrow(
@@ -117,12 +117,17 @@ public final class RegistrationRules {
                                         + " belonged to another schema, which clients and records may still use. Import into a new context."));
     }
 
-    /** Printing and merging can make a schema larger than its request was. */
-    private static SchemaContent withinLimits(SubmittedSchema schema, SchemaContent content) {
+    /** Printing and merging can make a schema larger than its request was, and different schemas can have one GUID. */
+    private SchemaContent storable(SubmittedSchema schema, SchemaContent content) {
         var source = schema.resolved().source();
         RegistryLimits.requireSize(new SchemaSource(source.type(), content.text(), source.references()));
         RegistryLimits.requireSettings(content.withText("").toJson(), "The references, metadata and rules of a schema");
-        return content;
+        var fingerprint = SchemaDigest.fingerprint(content);
+ var holder = image.versionsWithGuid(SchemaDigest.guid(content)).findFirst();
+ if (holder.isPresent() && !holder.get().fingerprint().equals(fingerprint)) {
+ throw RegistryError.NOT_PERMITTED.exception("Another schema has the same GUID. Change something in this one, such as its metadata.");
+ }
+ return content;
     }
 
     private int nextVersion(QualifiedSubject subject) {

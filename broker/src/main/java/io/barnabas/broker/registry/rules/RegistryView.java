@@ -66,7 +66,7 @@ public record RegistryView(
     RegistryChange changeOf(QualifiedSubject scope) {
         var change = change();
         var mode = SubjectMode.inForce(image, scope);
-        if (mode == SubjectMode.READONLY || mode == SubjectMode.READONLY_OVERRIDE) {
+        if (mode.isReadOnly()) {
             throw RegistryError.NOT_PERMITTED.exception(nameOf(scope) + " is in the mode " + mode + ".");
         }
         return change;

@@ -14,6 +14,8 @@ public enum SubjectMode {
     READONLY_OVERRIDE,
     IMPORT;
 
+boolean isReadOnly() { return this == READONLY || this == READONLY_OVERRIDE; }
+
     /** A stored mode that we do not have, such as FORWARD, permits no change. */
     static Optional<SubjectMode> own(RegistryImage image, QualifiedSubject scope) {
         return image.value(KeyType.MODE.of(scope)).map(value -> EnumNames.find(SubjectMode.class, value.text("mode"))

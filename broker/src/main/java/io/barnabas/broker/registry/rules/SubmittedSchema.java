@@ -112,14 +112,18 @@ final class SubmittedSchema {
     }
 
     void requireValid() {
-        var targets = new HashMap<String, RegistryKey>();
+ requireReferences(VersionFilter.LIVE);
+ work.validate(resolved());
+}
+
+void requireReferences(VersionFilter filter) { var targets = new HashMap<String, RegistryKey>();
         for (var reference : given.references()) {
             var target = ResolvedSchema.target(image, subject, reference);
             var start = "The reference '" + reference.name() + "' names ";
             if (!SubjectConfig.followAlias(image, target.subject()).equals(target.subject())) {
                 throw RegistryError.INVALID_SCHEMA.exception(start + "an alias.");
             }
-            if (target.deleted()) {
+            if (!filter.test(target)) {
                 throw RegistryError.INVALID_SCHEMA.exception(start + "a deleted version.");
             }
             if (!target.content().type().equals(given.type())) {
@@ -128,9 +132,7 @@ final class SubmittedSchema {
             }
             if (!targets.computeIfAbsent(reference.name(), name -> target.key()).equals(target.key())) {
                 throw RegistryError.INVALID_SCHEMA.exception(start + "two different versions.");
-            }
-        }
-        work.validate(resolved());
+            } }
     }
 
     /** The newest such version of the subject that is this schema, with the metadata and rules of a contract. */

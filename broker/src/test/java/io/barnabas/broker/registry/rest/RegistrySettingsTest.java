@@ -94,7 +94,14 @@ class RegistrySettingsTest {
     }
 
     @Test
-    void anAliasIsFollowedOnce() {
+void aGuidIsNotGivenToASecondSchema() {
+        registry.expect("""
+                POST /subjects/a/versions {'schema':$INT,'metadata':{'properties':{'ab':'c'}}}
+                POST /subjects/b/versions {'schema':$INT,'metadata':{'properties':{'a':'bc'}}} -> error 42205 GUID
+                """);
+}
+
+@Test void anAliasIsFollowedOnce() {
         registry.expect("""
                 PUT /config/a {'alias':'part'}
                 POST /subjects/a/versions $PART -> {'subject':'part'}
