@@ -1,13 +1,5 @@
 package io.barnabas.broker.registry.rest;
 
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-
 import io.barnabas.broker.coordinator.StateRoom;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.registry.rules.ParsedSchemaCache;
@@ -26,6 +18,12 @@ import io.barnabas.broker.registry.state.StoredVersion;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.registry.store.RegistryStoreException;
 import io.barnabas.protocol.heap.HeapShare;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Runs the registry's rules on its store, without HTTP. Any thread; never blocks. A stage fails with a {@link
@@ -71,19 +69,9 @@ public final class RegistryService {
         if (view(caller, image, RegistryPermissions.ALL, newWork()).schemas().isContextKnown(id, hint)) {
             return readUnchanging(caller, image, query);
         }
-        // A context that this broker has not heard of may have the id under that subject. Without a leader, a registry
-        // that has never used contexts still answers.
-        return read(caller, caller.quickThreads(), query)
-                .exceptionallyComposeAsync(
-                        failure -> {
-                            boolean isUnambiguous = image.contextsWithIds().equals(Set.of(hint.context()));
-                            return isUnambiguous && hasCode(failure, RegistryError.NO_LEADER)
-                                    ? ask(caller, caller.quickThreads(), image, query)
-                                            .exceptionallyCompose(unknown -> CompletableFuture.failedStage(failure))
-                                    : CompletableFuture.failedStage(failure);
-                        },
-                        caller.quickThreads());
-    }
+// A context that this broker has not heard of may have another schema under this id and subject.
+return read(caller, caller.quickThreads(), query);
+}
 
     /** For a quick query whose answer never changes. Only a refusal needs a state that has caught up. */
     <T> CompletionStage<T> readUnchanging(RegistryCaller caller, Function<RegistryView, T> query) {
@@ -108,7 +96,7 @@ public final class RegistryService {
                 caller.slowThreads());
     }
 
-    /** Completes when the decision is committed. {@link RequestWork} explains why it is made twice. */
+    /** Completes when the decision is committed. {@link RequestWork} explains why it may be made twice. */
     public <T> CompletionStage<T> change(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
         return withCodes(attempt(caller, decide, newWork(), nanoClock.getAsLong()));
     }
@@ -117,16 +105,12 @@ public final class RegistryService {
             RegistryCaller caller,
             Function<RegistryView, RegistryDecision<T>> decide,
             RequestWork work,
-            long startNanos) {
+            long startNanos) { Function<RegistryImage, RegistryDecision<T>> decideAgain = image -> decide.apply(view(caller, image, work.recall(), work));
         return store.current()
                 .thenComposeAsync(
                         image -> caller.withPermissions(
                                 caller.slowThreads(),
-                                permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))),
-                        caller.slowThreads())
-                .thenCompose(prepared -> prepared.records().isEmpty()
-                        ? CompletableFuture.completedStage(prepared.answer())
-                        : store.write(image -> decide.apply(view(caller, image, work.recall(), work))))
+                                permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))).thenCompose(prepared -> commit(image, prepared, decideAgain)), caller.slowThreads())
                 .exceptionallyCompose(failure -> {
                     if (!(CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult)) {
                         return CompletableFuture.failedStage(failure);
@@ -139,7 +123,11 @@ public final class RegistryService {
                 });
     }
 
-    private <T> CompletionStage<T> ask(
+    private <T> CompletionStage<T> commit(RegistryImage seen, RegistryDecision<T> prepared, Function<RegistryImage, RegistryDecision<T>> decideAgain) {
+return prepared.records().isEmpty() ? CompletableFuture.completedStage(prepared.answer()) : store.write(image -> image.equals(seen) ? prepared : decideAgain.apply(image));
+}
+
+private <T> CompletionStage<T> ask(
             RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {
         return caller.withPermissions(threads, permissions -> query.apply(view(caller, image, permissions, newWork())));
     }
@@ -151,10 +139,6 @@ public final class RegistryService {
     private RegistryView view(
             RegistryCaller caller, RegistryImage image, RegistryPermissions permissions, RequestWork work) {
         return new RegistryView(image, store.isFollowing(), caller.principal(), permissions, work, memory);
-    }
-
-    private static boolean hasCode(Throwable failure, RegistryError error) {
-        return CompletableFutures.unwrap(failure) instanceof RegistryException refusal && refusal.error() == error;
     }
 
     private static <T> CompletionStage<T> withCodes(CompletionStage<T> stage) {

@@ -31,7 +31,7 @@ public final class RegistrationRules {
                 version -> version.isLive() && (request.version() <= 0 || request.version() == version.version());
         var withId = isAsked.and(version -> request.id() <= 0 || request.id() == version.id());
         var existing =
-                schema.findInSubject(schema.completed(), withId).or(() -> schema.findInSubject(schema.given(), withId));
+                Stream.of(schema.completed(), schema.given()).distinct().flatMap(contract -> schema.findInSubject(contract, withId).stream()).findFirst();
         if (existing.isPresent()) {
             return RegistryDecision.unchanged(existing.get());
         }

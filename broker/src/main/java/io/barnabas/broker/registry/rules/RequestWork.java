@@ -19,7 +19,7 @@ import io.barnabas.protocol.acl.AclOperation;
 /**
  * Does the slow steps of one request and remembers their results: parsing, compatibility checks and permissions.
  *
- * <p>A write is decided twice. The first time, the steps run on the caller's thread. The second time, other writes wait,
+ * <p>A write that others overtake is decided twice. The first time, the steps run on the caller's thread. The second time, other writes wait,
  * so the results are only recalled. If the image has changed so that one is missing, the write starts again. One thread
  * at a time.
  */

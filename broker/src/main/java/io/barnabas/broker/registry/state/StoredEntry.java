@@ -13,7 +13,7 @@ record StoredEntry(long offset, JsonFields fields, StoredVersion version, int ow
     static final String REFERENCED_IDS = "referencedIds";
 
     /** The nodes in the image's maps, apart from what the estimate for the fields covers. */
-    private static final int OVERHEAD_BYTES = 256;
+    private static final int OVERHEAD_BYTES = 448;
 
     /** @throws RegistryException if the value lacks what the image needs */
     static StoredEntry read(RegistryKey key, JsonFields value, long offset) {
