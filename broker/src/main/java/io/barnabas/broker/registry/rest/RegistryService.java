@@ -1,5 +1,12 @@
 package io.barnabas.broker.registry.rest;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
 import io.barnabas.broker.coordinator.StateRoom;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.registry.rules.ParsedSchemaCache;
@@ -18,12 +25,6 @@ import io.barnabas.broker.registry.state.StoredVersion;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.registry.store.RegistryStoreException;
 import io.barnabas.protocol.heap.HeapShare;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Runs the registry's rules on its store, without HTTP. Any thread; never blocks. A stage fails with a {@link
@@ -69,9 +70,9 @@ public final class RegistryService {
         if (view(caller, image, RegistryPermissions.ALL, newWork()).schemas().isContextKnown(id, hint)) {
             return readUnchanging(caller, image, query);
         }
-// A context that this broker has not heard of may have another schema under this id and subject.
-return read(caller, caller.quickThreads(), query);
-}
+        // A context that this broker has not heard of may have another schema under this id and subject.
+        return read(caller, caller.quickThreads(), query);
+    }
 
     /** For a quick query whose answer never changes. Only a refusal needs a state that has caught up. */
     <T> CompletionStage<T> readUnchanging(RegistryCaller caller, Function<RegistryView, T> query) {
@@ -105,12 +106,17 @@ return read(caller, caller.quickThreads(), query);
             RegistryCaller caller,
             Function<RegistryView, RegistryDecision<T>> decide,
             RequestWork work,
-            long startNanos) { Function<RegistryImage, RegistryDecision<T>> decideAgain = image -> decide.apply(view(caller, image, work.recall(), work));
+            long startNanos) {
+        Function<RegistryImage, RegistryDecision<T>> decideAgain =
+                image -> decide.apply(view(caller, image, work.recall(), work));
         return store.current()
                 .thenComposeAsync(
                         image -> caller.withPermissions(
-                                caller.slowThreads(),
-                                permissions -> decide.apply(view(caller, image, work.prepare(permissions), work))).thenCompose(prepared -> commit(image, prepared, decideAgain)), caller.slowThreads())
+                                        caller.slowThreads(),
+                                        permissions ->
+                                                decide.apply(view(caller, image, work.prepare(permissions), work)))
+                                .thenCompose(prepared -> commit(image, prepared, decideAgain)),
+                        caller.slowThreads())
                 .exceptionallyCompose(failure -> {
                     if (!(CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult)) {
                         return CompletableFuture.failedStage(failure);
@@ -123,11 +129,16 @@ return read(caller, caller.quickThreads(), query);
                 });
     }
 
-    private <T> CompletionStage<T> commit(RegistryImage seen, RegistryDecision<T> prepared, Function<RegistryImage, RegistryDecision<T>> decideAgain) {
-return prepared.records().isEmpty() ? CompletableFuture.completedStage(prepared.answer()) : store.write(image -> image.equals(seen) ? prepared : decideAgain.apply(image));
-}
+    private <T> CompletionStage<T> commit(
+            RegistryImage seen,
+            RegistryDecision<T> prepared,
+            Function<RegistryImage, RegistryDecision<T>> decideAgain) {
+        return prepared.records().isEmpty()
+                ? CompletableFuture.completedStage(prepared.answer())
+                : store.write(image -> image.equals(seen) ? prepared : decideAgain.apply(image));
+    }
 
-private <T> CompletionStage<T> ask(
+    private <T> CompletionStage<T> ask(
             RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {
         return caller.withPermissions(threads, permissions -> query.apply(view(caller, image, permissions, newWork())));
     }

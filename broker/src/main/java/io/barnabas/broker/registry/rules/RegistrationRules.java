@@ -1,5 +1,8 @@
 package io.barnabas.broker.registry.rules;
 
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.registry.state.QualifiedSubject;
 import io.barnabas.broker.registry.state.RegistryDecision;
@@ -10,8 +13,6 @@ import io.barnabas.broker.registry.state.SchemaContent;
 import io.barnabas.broker.registry.state.SchemaDigest;
 import io.barnabas.broker.registry.state.StoredVersion;
 import io.barnabas.protocol.acl.AclOperation;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Gives schemas their ids and versions. */
 public final class RegistrationRules {
@@ -30,8 +31,10 @@ public final class RegistrationRules {
         Predicate<StoredVersion> isAsked =
                 version -> version.isLive() && (request.version() <= 0 || request.version() == version.version());
         var withId = isAsked.and(version -> request.id() <= 0 || request.id() == version.id());
-        var existing =
-                Stream.of(schema.completed(), schema.given()).distinct().flatMap(contract -> schema.findInSubject(contract, withId).stream()).findFirst();
+        var existing = Stream.of(schema.completed(), schema.given())
+                .distinct()
+                .flatMap(contract -> schema.findInSubject(contract, withId).stream())
+                .findFirst();
         if (existing.isPresent()) {
             return RegistryDecision.unchanged(existing.get());
         }
@@ -86,7 +89,8 @@ public final class RegistrationRules {
             throw RegistryError.NOT_PERMITTED.exception(
                     "The subject '" + subject + "' is in the mode IMPORT, so a registration needs an id.");
         }
-        view.access().requireOperator("import a schema"); schema.requireReferences(VersionFilter.ALL);
+        view.access().requireOperator("import a schema");
+        schema.requireReferences(VersionFilter.ALL);
         int number = request.version() > 0 ? request.version() : nextVersion(subject);
         var occupant = image.versions(subject).get(number);
         if (occupant != null && !schema.isSameAs(occupant)) {
@@ -123,11 +127,12 @@ public final class RegistrationRules {
         RegistryLimits.requireSize(new SchemaSource(source.type(), content.text(), source.references()));
         RegistryLimits.requireSettings(content.withText("").toJson(), "The references, metadata and rules of a schema");
         var fingerprint = SchemaDigest.fingerprint(content);
- var holder = image.versionsWithGuid(SchemaDigest.guid(content)).findFirst();
- if (holder.isPresent() && !holder.get().fingerprint().equals(fingerprint)) {
- throw RegistryError.NOT_PERMITTED.exception("Another schema has the same GUID. Change something in this one, such as its metadata.");
- }
- return content;
+        var holder = image.versionsWithGuid(SchemaDigest.guid(content)).findFirst();
+        if (holder.isPresent() && !holder.get().fingerprint().equals(fingerprint)) {
+            throw RegistryError.NOT_PERMITTED.exception(
+                    "Another schema has the same GUID. Change something in this one, such as its metadata.");
+        }
+        return content;
     }
 
     private int nextVersion(QualifiedSubject subject) {

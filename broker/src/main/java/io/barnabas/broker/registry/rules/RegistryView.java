@@ -41,8 +41,8 @@ public record RegistryView(
         return new DeletionRules(this);
     }
 
-    public ConfigRules configs() {
-        return new ConfigRules(this);
+    public SubjectConfigRules configs() {
+        return new SubjectConfigRules(this);
     }
 
     public ModeRules modes() {

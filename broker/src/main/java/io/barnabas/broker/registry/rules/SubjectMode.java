@@ -14,7 +14,9 @@ public enum SubjectMode {
     READONLY_OVERRIDE,
     IMPORT;
 
-boolean isReadOnly() { return this == READONLY || this == READONLY_OVERRIDE; }
+    boolean isReadOnly() {
+        return this == READONLY || this == READONLY_OVERRIDE;
+    }
 
     /** A stored mode that we do not have, such as FORWARD, permits no change. */
     static Optional<SubjectMode> own(RegistryImage image, QualifiedSubject scope) {

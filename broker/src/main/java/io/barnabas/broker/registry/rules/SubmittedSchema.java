@@ -112,11 +112,12 @@ final class SubmittedSchema {
     }
 
     void requireValid() {
- requireReferences(VersionFilter.LIVE);
- work.validate(resolved());
-}
+        requireReferences(VersionFilter.LIVE);
+        work.validate(resolved());
+    }
 
-void requireReferences(VersionFilter filter) { var targets = new HashMap<String, RegistryKey>();
+    void requireReferences(VersionFilter filter) {
+        var targets = new HashMap<String, RegistryKey>();
         for (var reference : given.references()) {
             var target = ResolvedSchema.target(image, subject, reference);
             var start = "The reference '" + reference.name() + "' names ";
@@ -132,7 +133,8 @@ void requireReferences(VersionFilter filter) { var targets = new HashMap<String,
             }
             if (!targets.computeIfAbsent(reference.name(), name -> target.key()).equals(target.key())) {
                 throw RegistryError.INVALID_SCHEMA.exception(start + "two different versions.");
-            } }
+            }
+        }
     }
 
     /** The newest such version of the subject that is this schema, with the metadata and rules of a contract. */

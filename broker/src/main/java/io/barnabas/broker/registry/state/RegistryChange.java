@@ -1,9 +1,10 @@
 package io.barnabas.broker.registry.state;
 
-import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
+import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 
 /** Collects the records of one decision, and adds those that keep the meaning of the ids that it touches. */
 public final class RegistryChange {
@@ -95,17 +96,21 @@ public final class RegistryChange {
         appendKeepingId(image.entries.get(key), image.tombstones(key));
     }
 
-/** The pin follows in the same batch, because it holds only against the records before it. */
-private void appendKeepingId(StoredEntry entry, List<RegistryRecord> replacement) {
- var version = entry.version();
- var before = image.schemaOf(version.subject().context(), version.id());
- append(replacement);
- var after = image.schemaOf(version.subject().context(), version.id());
- if (before.isEmpty() || after.isEmpty() || !before.get().fingerprint().equals(after.get().fingerprint())) {
- var pin = before.map(original::pinOf).or(() -> image.value(version.idKey())).orElseGet(() -> original.pinOf(version));
- append(List.of(version.idKey().record(pin, entry.owner())));
- }
-}
+    /** The pin follows in the same batch, because it holds only against the records before it. */
+    private void appendKeepingId(StoredEntry entry, List<RegistryRecord> replacement) {
+        var version = entry.version();
+        var before = image.schemaOf(version.subject().context(), version.id());
+        append(replacement);
+        var after = image.schemaOf(version.subject().context(), version.id());
+        if (before.isEmpty()
+                || after.isEmpty()
+                || !before.get().fingerprint().equals(after.get().fingerprint())) {
+            var pin = before.map(original::pinOf)
+                    .or(() -> image.value(version.idKey()))
+                    .orElseGet(() -> original.pinOf(version));
+            append(List.of(version.idKey().record(pin, entry.owner())));
+        }
+    }
 
     private void append(List<RegistryRecord> more) {
         records.addAll(more);

@@ -57,7 +57,9 @@ public final class RegistryImage {
                             && !fields.text("seq").equals(Long.toString(offset)))) {
                 return skip(offset);
             }
-            return value == null ? with(offset, known, entries.with(known, spelling, null)) : withValue(offset, known, spelling, JsonFields.parse(new String(value, UTF_8)));
+            return value == null
+                    ? with(offset, known, entries.with(known, spelling, null))
+                    : withValue(offset, known, spelling, JsonFields.parse(new String(value, UTF_8)));
         } catch (RegistryException malformed) {
             return skip(offset);
         }
@@ -73,15 +75,16 @@ public final class RegistryImage {
     }
 
     private RegistryImage withValue(long offset, RegistryKey key, String spelling, JsonFields value) {
- try {
- return with(offset, key, entries.with(key, spelling, StoredEntry.read(key, value, offset)));
- } catch (RegistryException unreadable) {
- // The registry that wrote this may have given the id to a client.
- return new RegistryImage(offset + 1, entries, versions, highestIdsWith(key, value.integer("id", -1)), vanishedIds);
- }
-}
+        try {
+            return with(offset, key, entries.with(key, spelling, StoredEntry.read(key, value, offset)));
+        } catch (RegistryException unreadable) {
+            // The registry that wrote this may have given the id to a client.
+            return new RegistryImage(
+                    offset + 1, entries, versions, highestIdsWith(key, value.integer("id", -1)), vanishedIds);
+        }
+    }
 
-private RegistryImage skip(long offset) {
+    private RegistryImage skip(long offset) {
         return new RegistryImage(offset + 1, entries, versions, highestIds, vanishedIds);
     }
 
@@ -118,9 +121,12 @@ private RegistryImage skip(long offset) {
                     case SCHEMA -> entry.version().id();
                     case HIGHEST_ID -> entry.fields().integer(StoredEntry.HIGHEST_ID);
                     case PINNED_ID -> key.number();
-                    default -> -1; }; return highestIdsWith(key, id); }
+                    default -> -1;
+                };
+        return highestIdsWith(key, id);
+    }
 
-private TreePMap<String, Integer> highestIdsWith(RegistryKey key, int id) {
+    private TreePMap<String, Integer> highestIdsWith(RegistryKey key, int id) {
         var context = key.subject().context();
         return id > highestIds.getOrDefault(context, -1) ? highestIds.plus(context, id) : highestIds;
     }

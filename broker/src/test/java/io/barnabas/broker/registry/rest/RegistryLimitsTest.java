@@ -1,13 +1,15 @@
 package io.barnabas.broker.registry.rest;
 
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
 import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.registry.store.RegistryRoom;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.StateBudget;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class RegistryLimitsTest {
@@ -16,7 +18,8 @@ class RegistryLimitsTest {
     @Test
     void largeAndDeepRequestsAreRefused() {
         registry.define("HUGE", "'int'" + " ".repeat(1 << 20));
-        registry.define("DEEP", "{'type':'array','items':".repeat(5000) + "'int'" + "}".repeat(5000)).expect("""
+        registry.define("DEEP", "{'type':'array','items':".repeat(5000) + "'int'" + "}".repeat(5000))
+                .expect("""
                 POST /subjects/a/versions $HUGE -> error 42209
                 POST /subjects/a/versions $DEEP -> error 42201
                 POST /subjects/a/versions {'schema':$INT,'metadata':{'properties':{'a':$HUGE}}} -> error 42209
@@ -30,7 +33,15 @@ class RegistryLimitsTest {
     @Test
     void theReferencesOfReferencesCount() {
         for (int i = 1; i <= 101; i++) {
-            registry.stored("part", i, i, "'schema':$INT" + (i == 101 ? "" : ",'references':[{'name':'n" + i + "','subject':'part','version':" + (i + 1) + "}]"));
+            registry.stored(
+                    "part",
+                    i,
+                    i,
+                    "'schema':$INT"
+                            + (i == 101
+                                    ? ""
+                                    : ",'references':[{'name':'n" + i + "','subject':'part','version':" + (i + 1)
+                                            + "}]"));
         }
         registry.expect("POST /subjects/a/versions {'schema':$INT,'references':$TO_PART} -> error 42209");
     }
@@ -38,7 +49,8 @@ class RegistryLimitsTest {
     @Test
     void storedStateBeyondTheLimitsIsServedButCannotGrow() {
         IntStream.rangeClosed(1, 10_001).forEach(i -> registry.stored("a", i, i, "'schema':$INT"));
-        IntStream.rangeClosed(1, 2_000).forEach(i -> registry.stored(":.c" + i + ":a", 1, Integer.MAX_VALUE, "'schema':$INT"));
+        IntStream.rangeClosed(1, 2_000)
+                .forEach(i -> registry.stored(":.c" + i + ":a", 1, Integer.MAX_VALUE, "'schema':$INT"));
         registry.stored("b", Integer.MAX_VALUE, 1, "'schema':$INT");
         registry.expect("""
                 POST /subjects/a/versions $INT -> {'version':10001}

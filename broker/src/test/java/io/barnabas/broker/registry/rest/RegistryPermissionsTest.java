@@ -2,10 +2,12 @@ package io.barnabas.broker.registry.rest;
 
 import java.util.ArrayList;
 import java.util.List;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -77,7 +79,8 @@ class RegistryPermissionsTest {
         }
         int records = registry.store.log.size();
         for (var missing : needed.split(" ", -1)) {
-            registry.as("ann", all.stream().filter(grant -> !grant.equals(missing)).toArray(String[]::new));
+            registry.as(
+                    "ann", all.stream().filter(grant -> !grant.equals(missing)).toArray(String[]::new));
             registry.expect(request + " -> error 40301");
             assertFalse(registry.text(request).contains("secret"));
         }

@@ -1,8 +1,5 @@
 package io.barnabas.broker.registry.rest;
 
-import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.job.CompletableFutures;
-import io.barnabas.broker.registry.state.JsonFields;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,8 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.registry.state.JsonFields;
+import io.barnabas.broker.testing.TestBroker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The routes on a real broker, whose second life knows only what {@code _schemas} holds. */
@@ -44,13 +46,26 @@ class RegistryRestartIT {
     void concurrentRegistrationsAndADeletedIdSurvive(@TempDir Path dir) throws Exception {
         String before;
         try (var broker = TestBroker.start(dir, KEYS)) {
-            var ids = CompletableFutures.inOrder(IntStream.range(0, 20).mapToObj(i -> register(broker, i % 10)).toList()).get();
+            var ids = CompletableFutures.inOrder(IntStream.range(0, 20)
+                            .mapToObj(i -> register(broker, i % 10))
+                            .toList())
+                    .get();
             assertEquals(ids.subList(0, 10), ids.subList(10, 20));
             assertEquals(10, Set.copyOf(ids).size());
-            assertEquals("10", send(broker, "DELETE", SUBJECT + "/versions/latest", "").get().body());
-            assertEquals("10", send(broker, "DELETE", SUBJECT + "/versions/10?permanent=true", "").get().body());
+            assertEquals(
+                    "10",
+                    send(broker, "DELETE", SUBJECT + "/versions/latest", "")
+                            .get()
+                            .body());
+            assertEquals(
+                    "10",
+                    send(broker, "DELETE", SUBJECT + "/versions/10?permanent=true", "")
+                            .get()
+                            .body());
             assertEquals(204, send(broker, "DELETE", "/contexts/.c", "").get().statusCode());
-            assertEquals("[\"café/a+b\"]", send(broker, "GET", "/subjects/", "").get().body());
+            assertEquals(
+                    "[\"café/a+b\"]",
+                    send(broker, "GET", "/subjects/", "").get().body());
             before = send(broker, "GET", "/schemas", "").get().body();
         }
         try (var broker = TestBroker.start(dir, KEYS)) {

@@ -1,7 +1,9 @@
 package io.barnabas.broker.registry.rest;
 
 import java.util.List;
+
 import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class RegistryRoutesTest {
@@ -34,7 +36,9 @@ class RegistryRoutesTest {
                 DELETE /mode/a -> error 40401
                 """);
         assertEquals(List.of(), registry.store.log);
-        assertEquals("application/vnd.schemaregistry.v1+json", registry.send("GET /").headers().get("Content-Type"));
+        assertEquals(
+                "application/vnd.schemaregistry.v1+json",
+                registry.send("GET /").headers().get("Content-Type"));
     }
 
     @Test
@@ -137,7 +141,10 @@ class RegistryRoutesTest {
 
     @Test
     void referencesAreResolvedAndProtected() {
-        registry.define("INLINED", "{'type':'record','name':'Whole','fields':[{'name':'part','type':" + "{'type':'record','name':'Part','fields':[{'name':'size','type':'int'}]}}]}");
+        registry.define(
+                "INLINED",
+                "{'type':'record','name':'Whole','fields':[{'name':'part','type':"
+                        + "{'type':'record','name':'Part','fields':[{'name':'size','type':'int'}]}}]}");
         registry.define("LIST", "{'type':'array','items':'Whole'}").expect("""
                 POST /subjects/whole/versions {'schema':$WHOLE,'references':$TO_PART} -> error 42201 does not exist
                 POST /subjects/part/versions $PART
@@ -196,7 +203,8 @@ class RegistryRoutesTest {
     @Test
     void protobufIsAlsoTakenAndServedAsADescriptor() {
         registry.define("PROTO", "syntax = 'proto3'; message M { int32 a = 1; }");
-        registry.expect("POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1,'schema':'absent'}");
+        registry.expect(
+                "POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1,'schema':'absent'}");
         registry.define("BASE64", registry.text("GET /schemas/ids/1/schema?format=serialized"));
         registry.define("TEXT", registry.text("GET /schemas/ids/1/schema")).expect("""
                 POST /subjects/p?format=serialized {'schemaType':'PROTOBUF','schema':$BASE64} -> {'schema':$BASE64}

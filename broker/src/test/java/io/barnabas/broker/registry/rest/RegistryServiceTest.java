@@ -4,6 +4,7 @@ import io.barnabas.broker.registry.store.RegistryStoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Requests meet a store that is behind, at fault, or changed by others. */

@@ -9,11 +9,22 @@ class RegistrySettingsTest {
 
     /** A double reads a long, and a long reads an int. */
     @ParameterizedTest
-    @CsvSource({"NONE, INT, INT, STRING, true", "BACKWARD, STRING, INT, LONG, true", "BACKWARD, INT, DOUBLE, LONG, false",
-        "BACKWARD_TRANSITIVE, STRING, INT, LONG, false", "BACKWARD_TRANSITIVE, INT, LONG, DOUBLE, true",
-        "FORWARD, STRING, LONG, INT, true", "FORWARD, DOUBLE, INT, LONG, false", "FORWARD_TRANSITIVE, STRING, LONG, INT, false",
-        "FORWARD_TRANSITIVE, DOUBLE, LONG, INT, true", "FULL, INT, INT, LONG, false", "FULL, LONG, LONG, INT, false",
-        "FULL, INT, STRING, BYTES, true", "FULL_TRANSITIVE, INT, STRING, BYTES, false", "FULL_TRANSITIVE, STRING, STRING, BYTES, true"})
+    @CsvSource({
+        "NONE, INT, INT, STRING, true",
+        "BACKWARD, STRING, INT, LONG, true",
+        "BACKWARD, INT, DOUBLE, LONG, false",
+        "BACKWARD_TRANSITIVE, STRING, INT, LONG, false",
+        "BACKWARD_TRANSITIVE, INT, LONG, DOUBLE, true",
+        "FORWARD, STRING, LONG, INT, true",
+        "FORWARD, DOUBLE, INT, LONG, false",
+        "FORWARD_TRANSITIVE, STRING, LONG, INT, false",
+        "FORWARD_TRANSITIVE, DOUBLE, LONG, INT, true",
+        "FULL, INT, INT, LONG, false",
+        "FULL, LONG, LONG, INT, false",
+        "FULL, INT, STRING, BYTES, true",
+        "FULL_TRANSITIVE, INT, STRING, BYTES, false",
+        "FULL_TRANSITIVE, STRING, STRING, BYTES, true"
+    })
     void theLevelChoosesVersionsAndDirections(String level, String first, String second, String next, boolean fits) {
         registry.define("BYTES", "'bytes'").stored("a", 1, 1, "'schema':$" + first);
         registry.stored("a", 2, 2, "'schema':$" + second);
@@ -25,7 +36,8 @@ class RegistrySettingsTest {
 
     @Test
     void aRefusalNamesTheVersionAndTheField() {
-        registry.define("CHANGED", "{'type':'record','name':'Part','fields':[{'name':'size','type':'string'}]}").expect("""
+        registry.define("CHANGED", "{'type':'record','name':'Part','fields':[{'name':'size','type':'string'}]}")
+                .expect("""
                 POST /subjects/a/versions $PART
                 POST /subjects/a/versions $CHANGED -> error 40901 what version 1 writes: At Part.size
                 POST /compatibility/subjects/a/versions/1 $CHANGED -> {'is_compatible':false}
@@ -52,7 +64,8 @@ class RegistrySettingsTest {
     @Test
     void normalizeAndThePolicyApply() {
         registry.define("ONE", "{'type':'object','title':'t'}").define("SORTED", "{'title':'t','type':'object'}");
-        registry.define("WIDER", "{'type':'object','properties':{'a':{'type':'string'}}}").expect("""
+        registry.define("WIDER", "{'type':'object','properties':{'a':{'type':'string'}}}")
+                .expect("""
                 POST /subjects/a/versions {'schemaType':'JSON','schema':$ONE} -> {'id':1}
                 POST /subjects/a {'schemaType':'JSON','schema':$SORTED} -> error 40403
                 POST /subjects/a?normalize=true {'schemaType':'JSON','schema':$SORTED} -> {'id':1}
@@ -94,14 +107,15 @@ class RegistrySettingsTest {
     }
 
     @Test
-void aGuidIsNotGivenToASecondSchema() {
+    void aGuidIsNotGivenToASecondSchema() {
         registry.expect("""
                 POST /subjects/a/versions {'schema':$INT,'metadata':{'properties':{'ab':'c'}}}
                 POST /subjects/b/versions {'schema':$INT,'metadata':{'properties':{'a':'bc'}}} -> error 42205 GUID
                 """);
-}
+    }
 
-@Test void anAliasIsFollowedOnce() {
+    @Test
+    void anAliasIsFollowedOnce() {
         registry.expect("""
                 PUT /config/a {'alias':'part'}
                 POST /subjects/a/versions $PART -> {'subject':'part'}

@@ -1,14 +1,16 @@
 package io.barnabas.broker.registry.rest;
 
-import io.barnabas.broker.registry.state.CompactedLogs;
-import io.barnabas.broker.registry.state.SchemaContent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+
+import io.barnabas.broker.registry.state.CompactedLogs;
+import io.barnabas.broker.registry.state.SchemaContent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -88,14 +90,21 @@ class StoredSchemasTest {
         tested.stored("b", 2, 1, "'schema':$INT");
         for (int step = 0; step < 200; step++) {
             var image = store.committed;
-            image.allVersions().flatMap(version -> image.schemaOf(version.subject().context(), version.id()).stream()).forEach(schema -> {
-                var id = schema.subject().context() + ":" + schema.id();
-                assertEquals(meanings.computeIfAbsent(id, first -> schema.content()), schema.content(), "seed " + seed);
-            });
+            image.allVersions()
+                    .flatMap(version -> image.schemaOf(version.subject().context(), version.id()).stream())
+                    .forEach(schema -> {
+                        var id = schema.subject().context() + ":" + schema.id();
+                        assertEquals(
+                                meanings.computeIfAbsent(id, first -> schema.content()),
+                                schema.content(),
+                                "seed " + seed);
+                    });
             if (step % 20 == 0) {
                 store.compact();
-                assertEquals(CompactedLogs.visibleState(image), CompactedLogs.visibleState(store.committed), "seed " + seed);
-                image.contextsWithIds().forEach(context -> assertEquals(image.highestId(context), store.committed.highestId(context)));
+                assertEquals(
+                        CompactedLogs.visibleState(image), CompactedLogs.visibleState(store.committed), "seed " + seed);
+                image.contextsWithIds()
+                        .forEach(context -> assertEquals(image.highestId(context), store.committed.highestId(context)));
             }
             assertTrue(tested.send(randomRequest(random)).status() < 500);
         }
@@ -109,7 +118,9 @@ class StoredSchemasTest {
         var permanent = "?permanent=" + random.nextBoolean();
         return switch (random.nextInt(9)) {
             case 0, 1 -> "POST" + path + "/versions " + schema;
-            case 2, 3 -> "POST" + path + "/versions {'schema':" + schema + ",'id':" + random.nextInt(1, 8) + ",'version':" + random.nextInt(4) + "}";
+            case 2, 3 ->
+                "POST" + path + "/versions {'schema':" + schema + ",'id':" + random.nextInt(1, 8) + ",'version':"
+                        + random.nextInt(4) + "}";
             case 4 -> "DELETE" + path + "/versions/" + random.nextInt(1, 4) + permanent;
             case 5, 6 -> "DELETE" + path + permanent;
             case 7 -> "PUT /mode/" + subject + "?force=" + random.nextBoolean() + " {'mode':'IMPORT'}";

@@ -1,14 +1,5 @@
 package io.barnabas.broker.registry.rest;
 
-import io.barnabas.broker.coordinator.StateRoom;
-import io.barnabas.broker.http.HttpAuthentication;
-import io.barnabas.broker.http.HttpCall;
-import io.barnabas.broker.http.HttpReply;
-import io.barnabas.broker.http.HttpRoutes;
-import io.barnabas.broker.registry.rules.RegistryPermissions;
-import io.barnabas.broker.registry.state.JsonFields;
-import io.barnabas.broker.registry.state.RegistryRecord;
-import io.barnabas.protocol.acl.AclOperation;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -19,6 +10,17 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+
+import io.barnabas.broker.coordinator.StateRoom;
+import io.barnabas.broker.http.HttpAuthentication;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpReply;
+import io.barnabas.broker.http.HttpRoutes;
+import io.barnabas.broker.registry.rules.RegistryPermissions;
+import io.barnabas.broker.registry.state.JsonFields;
+import io.barnabas.broker.registry.state.RegistryRecord;
+import io.barnabas.protocol.acl.AclOperation;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -56,8 +58,12 @@ final class TestRegistry {
 
     TestRegistry(StateRoom memory) {
         var service = new RegistryService(store, memory, this::readClock);
-        new RegistryRoutes(service, new RegistryRoutes.ServerIdentity("c1", "1.2.3", "abc")).addTo(routes, HttpAuthentication.NONE, nobody -> caller);
-        define("INT", "'int'").define("LONG", "'long'").define("DOUBLE", "'double'").define("STRING", "'string'");
+        new RegistryRoutes(service, new RegistryRoutes.ServerIdentity("c1", "1.2.3", "abc"))
+                .addTo(routes, HttpAuthentication.NONE, nobody -> caller);
+        define("INT", "'int'")
+                .define("LONG", "'long'")
+                .define("DOUBLE", "'double'")
+                .define("STRING", "'string'");
         define("PART", "{'type':'record','name':'Part','fields':[{'name':'size','type':'int'}]}");
         define("WHOLE", "{'type':'record','name':'Whole','fields':[{'name':'part','type':'Part'}]}");
         texts.put("TO_PART", json("[{'name':'Part','subject':'part','version':1}]"));
@@ -75,23 +81,36 @@ final class TestRegistry {
 
     /** A grant is {@code OPERATION:topic}, or an operation on the cluster. None implies another. */
     TestRegistry as(String user, String... grants) {
-        caller = new RegistryCaller.FixedCaller("User:" + user, new GrantedPermissions(List.of(grants)), Runnable::run, Runnable::run);
+        caller = new RegistryCaller.FixedCaller(
+                "User:" + user, new GrantedPermissions(List.of(grants)), Runnable::run, Runnable::run);
         return this;
     }
 
     /** Appends a version as another registry would. */
     void stored(String subject, int version, int id, String fields) {
         var name = "'subject':'" + subject + "','version':" + version;
-        store.append(List.of(new RegistryRecord(json("{'keytype':'SCHEMA'," + name + ",'magic':1}"), json("{" + name + ",'id':" + id + "," + fields + "}"))));
+        store.append(List.of(new RegistryRecord(
+                json("{'keytype':'SCHEMA'," + name + ",'magic':1}"),
+                json("{" + name + ",'id':" + id + "," + fields + "}"))));
     }
 
     /** Sends {@code METHOD target [body]}. A placeholder as the body is short for a body with that schema. */
     HttpReply send(String request) {
         var parts = request.strip().split(" ", 3);
         var body = parts.length < 3 ? "" : parts[2];
-        var call = new HttpCall(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), parts[0], URI.create(parts[1]), "HTTP/1.1", Map.of());
-        var match = routes.match(call.withBody(json(body.startsWith("$") ? "{'schema':" + body + "}" : body).getBytes(UTF_8)));
-        return match.route().handler().answer(match.call(), null).toCompletableFuture().join();
+        var call = new HttpCall(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                parts[0],
+                URI.create(parts[1]),
+                "HTTP/1.1",
+                Map.of());
+        var match = routes.match(call.withBody(
+                json(body.startsWith("$") ? "{'schema':" + body + "}" : body).getBytes(UTF_8)));
+        return match.route()
+                .handler()
+                .answer(match.call(), null)
+                .toCompletableFuture()
+                .join();
     }
 
     String text(String request) {
@@ -112,7 +131,10 @@ final class TestRegistry {
                 var words = sides[1].split(" ", 3);
                 assertEquals(words[1].substring(0, 3), Integer.toString(reply.status()), report);
                 assertEquals(words[1], JsonFields.parse(body).text("error_code"), report);
-                assertTrue(words.length < 3 || JsonFields.parse(body).text("message").contains(words[2]), report);
+                assertTrue(
+                        words.length < 3
+                                || JsonFields.parse(body).text("message").contains(words[2]),
+                        report);
             } else {
                 assertEquals(2, reply.status() / 100, report);
                 assertTrue(sides.length == 1 || matches(valueOf(json(sides[1])), valueOf(body)), report);
@@ -121,7 +143,9 @@ final class TestRegistry {
     }
 
     private String json(String text) {
-        return PLACEHOLDER.matcher(text.replace('\'', '"')).replaceAll(found -> Matcher.quoteReplacement(texts.get(found.group(1))));
+        return PLACEHOLDER
+                .matcher(text.replace('\'', '"'))
+                .replaceAll(found -> Matcher.quoteReplacement(texts.get(found.group(1))));
     }
 
     private static Object valueOf(String json) {
@@ -133,7 +157,8 @@ final class TestRegistry {
             return wanted.entrySet().stream().allMatch(field -> matches(field.getValue(), fields.get(field.getKey())));
         }
         if (expected instanceof List<?> wanted && actual instanceof List<?> items) {
-            return wanted.size() == items.size() && IntStream.range(0, items.size()).allMatch(i -> matches(wanted.get(i), items.get(i)));
+            return wanted.size() == items.size()
+                    && IntStream.range(0, items.size()).allMatch(i -> matches(wanted.get(i), items.get(i)));
         }
         return Objects.equals(expected, actual == null ? "absent" : actual);
     }

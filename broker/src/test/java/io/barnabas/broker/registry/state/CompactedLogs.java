@@ -11,11 +11,13 @@ public final class CompactedLogs {
     /** Below an offset, only the last record of each key is left. */
     public static RegistryImage replay(List<RegistryRecord> log, int compactedEnd, boolean dropsTombstones) {
         var lastOffsets = new HashMap<String, Integer>();
-        IntStream.range(0, compactedEnd).forEach(offset -> lastOffsets.put(log.get(offset).key(), offset));
+        IntStream.range(0, compactedEnd)
+                .forEach(offset -> lastOffsets.put(log.get(offset).key(), offset));
         var image = RegistryImage.EMPTY;
         for (int offset = 0; offset < log.size(); offset++) {
             var record = log.get(offset);
-            boolean isKept = offset >= compactedEnd || (lastOffsets.get(record.key()) == offset && (record.value() != null || !dropsTombstones));
+            boolean isKept = offset >= compactedEnd
+                    || (lastOffsets.get(record.key()) == offset && (record.value() != null || !dropsTombstones));
             image = image.apply(offset, isKept ? record.keyBytes() : null, record.valueBytes());
         }
         return image;
@@ -28,6 +30,11 @@ public final class CompactedLogs {
                 image.contexts(),
                 image.bytesByOwner(),
                 image.versionCount(),
-                image.allVersions().map(version -> List.of(version, image.schemaOf(version.subject().context(), version.id()), image.versionsWithGuid(version.guid()).toList())).toList());
+                image.allVersions()
+                        .map(version -> List.of(
+                                version,
+                                image.schemaOf(version.subject().context(), version.id()),
+                                image.versionsWithGuid(version.guid()).toList()))
+                        .toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.broker.registry.state;
 
-import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -13,7 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+
+import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 import org.junit.jupiter.api.Test;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -58,19 +60,27 @@ class RegistryImageTest {
         change(change -> {
             change.add(version(SUBJECT, 4, "x"));
             change.softDeleteAll(SUBJECT);
-            change.put(KeyType.CONFIG.of(QualifiedSubject.DEFAULTS), JsonFields.EMPTY.with("compatibilityLevel", "NONE"));
+            change.put(
+                    KeyType.CONFIG.of(QualifiedSubject.DEFAULTS), JsonFields.EMPTY.with("compatibilityLevel", "NONE"));
             change.put(KeyType.CONTEXT.of(QualifiedSubject.ofContext("c")), JsonFields.EMPTY);
         });
-        assertEquals(List.of(
-                record(KEY, "{'subject':'u','version':1,'id':4,'schema':'x','deleted':false}"),
-                record(DELETE, "{'subject':'u','version':1}"),
-                record("{'keytype':'CONFIG','magic':0}", "{'compatibilityLevel':'NONE'}"),
-                record("{'keytype':'CONTEXT','tenant':'default','context':'.c','magic':0}", "{'tenant':'default','context':'.c'}")), log);
+        assertEquals(
+                List.of(
+                        record(KEY, "{'subject':'u','version':1,'id':4,'schema':'x','deleted':false}"),
+                        record(DELETE, "{'subject':'u','version':1}"),
+                        record("{'keytype':'CONFIG','magic':0}", "{'compatibilityLevel':'NONE'}"),
+                        record(
+                                "{'keytype':'CONTEXT','tenant':'default','context':'.c','magic':0}",
+                                "{'tenant':'default','context':'.c'}")),
+                log);
     }
 
     @Test
     void aPermanentDeletionCoversEverySpellingAndKeepsTheId() {
-        for (var key : List.of("{'keytype':'SCHEMA','subject':'u','version':1,'magic':1,'seq':0,'node':2}", "{'keytype':'SCHEMA','subject':'u','version':1,'magic':0}", "{'subject':'u','version':1,'magic':1,'keytype':'SCHEMA'}")) {
+        for (var key : List.of(
+                "{'keytype':'SCHEMA','subject':'u','version':1,'magic':1,'seq':0,'node':2}",
+                "{'keytype':'SCHEMA','subject':'u','version':1,'magic':0}",
+                "{'subject':'u','version':1,'magic':1,'keytype':'SCHEMA'}")) {
             append(key, "{'id':9,'schema':'x','future':{'a':[1.50,null]}}");
         }
         change(change -> change.softDelete(image().versions(SUBJECT).get(1)));
@@ -81,7 +91,11 @@ class RegistryImageTest {
         assertEquals(9, compacted().highestId("."));
         assertTrue(compacted().hadOtherSchema(version(SUBJECT, 9, "y")));
         assertFalse(compacted().hadOtherSchema(version(SUBJECT, 9, "x")));
-        assertEquals(Set.of("SCHEMA", "NOOP"), log.stream().map(record -> JsonFields.parse(record.key()).text("keytype")).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of("SCHEMA", "NOOP"),
+                log.stream()
+                        .map(record -> JsonFields.parse(record.key()).text("keytype"))
+                        .collect(Collectors.toSet()));
     }
 
     @Test
@@ -145,8 +159,12 @@ class RegistryImageTest {
                    "tags":["g"],"params":{"k":"v"},"expr":"e","onSuccess":"S","onFailure":"F","disabled":true}]}}
                 """));
         var md5 = MessageDigest.getInstance("MD5").digest("éns\0\0\0\2\1fTUp1q2z\1rdKMYgkveSF\1ALL".getBytes(UTF_8));
-        assertEquals(HexFormat.of().formatHex(md5), SchemaDigest.guid(content).toString().replace("-", ""));
-        assertEquals(Optional.of(SchemaDigest.guid(content)), SchemaDigest.stored(Base64.getEncoder().encodeToString(md5)));
+        assertEquals(
+                HexFormat.of().formatHex(md5),
+                SchemaDigest.guid(content).toString().replace("-", ""));
+        assertEquals(
+                Optional.of(SchemaDigest.guid(content)),
+                SchemaDigest.stored(Base64.getEncoder().encodeToString(md5)));
     }
 
     @Test
@@ -156,7 +174,10 @@ class RegistryImageTest {
             log.clear();
             IntStream.range(0, 40).forEach(i -> appendRandom(random));
             var whole = CompactedLogs.visibleState(image());
-            assertEquals(whole, CompactedLogs.visibleState(CompactedLogs.replay(log, random.nextInt(41), false)), "seed " + seed);
+            assertEquals(
+                    whole,
+                    CompactedLogs.visibleState(CompactedLogs.replay(log, random.nextInt(41), false)),
+                    "seed " + seed);
             // Tombstones can go only when every spelling has one, which a take-over sees to.
             log.addAll(IdRecords.preserve(image()));
             assertEquals(CompactedLogs.visibleState(image()), CompactedLogs.visibleState(compacted()), "seed " + seed);
@@ -165,11 +186,18 @@ class RegistryImageTest {
     }
 
     private void appendRandom(Random random) {
-        var type = List.of("SCHEMA", "SCHEMA", "SCHEMA", "DELETE_SUBJECT", "CLEAR_SUBJECT", "CONFIG").get(random.nextInt(6));
+        var type = List.of("SCHEMA", "SCHEMA", "SCHEMA", "DELETE_SUBJECT", "CLEAR_SUBJECT", "CONFIG")
+                .get(random.nextInt(6));
         var subject = List.of("'u'", "'v'", "':.c:u'", "null").get(random.nextInt(type.equals("SCHEMA") ? 3 : 4));
         var version = ",'version':" + random.nextInt(1, 4);
-        var spelling = List.of("'magic':1", "'magic':0", "'node':" + log.size() + ",'seq':" + (log.size() - random.nextInt(2))).get(random.nextInt(3));
-        var value = "{'id':" + random.nextInt(1, 5) + version + ",'schema':'" + random.nextInt(3) + "','deleted':" + (random.nextInt(4) == 0) + "}";
-        append("{'keytype':'" + type + "','subject':" + subject + (type.equals("SCHEMA") ? version : "") + "," + spelling + "}", random.nextInt(6) == 0 ? null : value);
+        var spelling = List.of(
+                        "'magic':1", "'magic':0", "'node':" + log.size() + ",'seq':" + (log.size() - random.nextInt(2)))
+                .get(random.nextInt(3));
+        var value = "{'id':" + random.nextInt(1, 5) + version + ",'schema':'" + random.nextInt(3) + "','deleted':"
+                + (random.nextInt(4) == 0) + "}";
+        append(
+                "{'keytype':'" + type + "','subject':" + subject + (type.equals("SCHEMA") ? version : "") + ","
+                        + spelling + "}",
+                random.nextInt(6) == 0 ? null : value);
     }
 }

@@ -10,7 +10,7 @@ import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 import io.barnabas.protocol.acl.AclOperation;
 
 /** Reads and changes the config of a subject or a context. */
-public final class ConfigRules {
+public final class SubjectConfigRules {
     /** The name of the level in a change and in its answer. */
     private static final String LEVEL_IN_CHANGE = "compatibility";
 
@@ -18,7 +18,7 @@ public final class ConfigRules {
     private final RegistryImage image;
     private final SubjectAccess access;
 
-    ConfigRules(RegistryView view) {
+    SubjectConfigRules(RegistryView view) {
         this.view = view;
         this.image = view.image();
         this.access = view.access();
@@ -72,7 +72,9 @@ public final class ConfigRules {
         return !scope.isContext()
                 && settings.equals(JsonFields.EMPTY.with(SubjectConfig.LEVEL, level.name()))
                 && access.allows(AclOperation.WRITE, scope)
-                && (view.isFollowing() || SubjectMode.inForce(image, scope).isReadOnly() || !access.allows(AclOperation.ALTER_CONFIGS, scope));
+                && (view.isFollowing()
+                        || SubjectMode.inForce(image, scope).isReadOnly()
+                        || !access.allows(AclOperation.ALTER_CONFIGS, scope));
     }
 
     private void requireAlias(QualifiedSubject scope, QualifiedSubject target) {
