@@ -14,7 +14,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * One connection to a schema registry. The JDK's clients share connections, repeat failed requests, and would add more
- * to the time of a lookup than the registry does.
+ * to the time of a lookup than the registry does. It connects again only after "Connection: close".
  */
 final class RegistryConnection implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
@@ -25,10 +25,16 @@ final class RegistryConnection implements AutoCloseable {
              {"name":"customer","type":"string"},{"name":"note","type":["null","string"],"default":null},
              {"name":"at","type":{"type":"long","logicalType":"timestamp-millis"}}]}""";
 
-    private final Socket socket;
-    private final BufferedReader in;
+    private final int port;
+    private Socket socket;
+    private BufferedReader in;
 
     RegistryConnection(int port) throws IOException {
+        this.port = port;
+        connect();
+    }
+
+    private void connect() throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MS);
@@ -65,20 +71,28 @@ final class RegistryConnection implements AutoCloseable {
     }
 
     private String send(String request, String body) throws IOException {
+        if (socket.isClosed()) {
+            connect();
+        }
         socket.getOutputStream()
-                .write((request + " HTTP/1.1\r\nHost: " + HOST + ":" + socket.getPort()
+                .write((request + " HTTP/1.1\r\nHost: " + HOST + ":" + port
                                 + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n"
                                 + body)
                         .getBytes(ISO_8859_1));
         var status = readLine();
         int length = 0;
+        boolean isLast = false;
         for (var line = readLine(); !line.isEmpty(); line = readLine()) {
+            isLast |= line.equalsIgnoreCase("Connection: close");
             var header = line.split(":", 2);
             if (header[0].equalsIgnoreCase("Content-Length")) {
                 length = Integer.parseInt(header[1].strip());
             }
         }
         var answer = readBody(length);
+        if (isLast) {
+            socket.close();
+        }
         if (!status.startsWith("HTTP/1.1 200")) {
             throw new IOException(request + ": " + status + " " + answer);
         }
