@@ -34,6 +34,7 @@ class JsonSchemaRulesTest {
                 {'multipleOf':0.3} | {'multipleOf':0.1} | ok | MULTIPLE_OF_NARROWED
                 {'maxLength':3} | {'minLength':0} | ok | BOUND_NARROWED
                 {'pattern':'^a'} | {} | ok | PATTERN_ADDED
+                {'format':'starts_with'} | {} | ok | ok
                 {'format':'uuid'} | {} | ok | FORMAT_ADDED
                 {'enum':['a']} | {'enum':['a'],'format':'uuid'} | FORMAT_ADDED | ok
                 {'type':'integer','format':'int32'} | {'type':'integer','format':'int64'} | ok | ok
@@ -107,6 +108,9 @@ class JsonSchemaRulesTest {
                 {'enum':['a']} | {'oneOf':[{'const':'a'},{'const':'b'}]} | ok | VALUE_REMOVED
                 {<object>:{'a':<int>},'oneOf':[{'required':['a']},{'required':['b']}]}
                   | {<object>:{'a':<num>},'oneOf':[{'required':['b']},{'required':['a']}]} | ok | TYPE_NARROWED a
+                {<object>:{'is':{'const':1}}}
+                  | {'discriminator':{'propertyName':'is'},'oneOf':[{<object>:{'is':{'const':1}}},{<object>:{'is':{'const':2}}}]}
+                  | ok | VALUE_REMOVED is
                 {'not':<str>} | {} | ok | NOT_ADDED
                 <int> | {'type':'integer','not':<str>} | ok | ok
                 {'if':<str>,'then':{'minLength':2}} | {'if':<str>,'then':{'minLength':1}} | ok | CONDITION_NARROWED

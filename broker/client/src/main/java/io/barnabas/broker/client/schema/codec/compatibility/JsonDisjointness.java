@@ -2,12 +2,20 @@ package io.barnabas.broker.client.schema.codec.compatibility;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 
 /** Proves that no value of a writer satisfies a subschema, as "not" and "oneOf" need it. In doubt, they overlap. */
-record JsonDisjointness(JsonCheckContext context) {
+record JsonDisjointness(JsonCheckContext context, Optional<String> discriminator) {
     /** The property that tells objects apart is near their top. */
     private static final int MAX_DEPTH = 3;
+
+    /** OpenAPI and Pydantic demand the discriminator, but Pydantic does not list it as required if it has a default. */
+    JsonDisjointness amongBranchesOf(JsonSubschema owner) {
+        return new JsonDisjointness(
+                context,
+                Optional.ofNullable(
+                        owner.source.path("discriminator").path("propertyName").textValue()));
+    }
 
     boolean excludes(JsonAlternative writer, JsonKind kind, JsonSubschema schema) {
         return context.alternatives().of(List.of(schema)).stream()
@@ -35,15 +43,9 @@ record JsonDisjointness(JsonCheckContext context) {
 
     private boolean differInProperty(JsonAlternative writer, JsonAlternative other, int depth) {
         var present = new LinkedHashSet<String>();
-        // OpenAPI and Pydantic demand the discriminator, but Pydantic does not list it as required if it has a default.
-        writer.choices().stream()
-                .map(choice -> choice.owner()
-                        .source
-                        .path("discriminator")
-                        .path("propertyName")
-                        .textValue())
-                .filter(Objects::nonNull)
-                .forEach(present::add);
+        if (depth == 0) {
+            discriminator.ifPresent(present::add);
+        }
         present.addAll(writer.required());
         if (context.isLenient()) {
             // This policy assumes that a writer writes only what it declares.

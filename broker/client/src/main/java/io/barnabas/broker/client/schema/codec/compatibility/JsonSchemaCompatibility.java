@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,7 +28,7 @@ final class JsonSchemaCompatibility {
                 scalars,
                 new AlternativeExpander(budget),
                 new SubschemaEquality(budget));
-        disjointness = new JsonDisjointness(context);
+        disjointness = new JsonDisjointness(context, Optional.empty());
     }
 
     List<SchemaIncompatibility> check(JsonSubschema reader, JsonSubschema writer) {
@@ -199,16 +199,21 @@ final class JsonSchemaCompatibility {
     }
 
     private void compareExclusions(JsonPair.AlternativePair pair, PairVerdict<JsonPair> verdict) {
-        Predicate<JsonSubschema> isExcluded = schema -> disjointness.excludes(pair.writer(), pair.kind(), schema);
-        if (!pair.reader().list("not").stream().allMatch(isExcluded)) {
+        if (!pair.reader().list("not").stream()
+                .allMatch(schema -> disjointness.excludes(pair.writer(), pair.kind(), schema))) {
             verdict.refuse("", "NOT_ADDED", "the reader's \"not\" may refuse values of the writer");
         }
-        if (!pair.reader().choices().stream().allMatch(choice -> choice.others().allMatch(isExcluded))) {
+        if (!pair.reader().choices().stream().allMatch(choice -> excludesOtherBranches(pair, choice))) {
             verdict.refuse(
                     "",
                     "ONE_OF_OVERLAPS",
                     "a value of the writer may match several branches of the reader's oneOf, which then refuses it."
                             + " Use anyOf, or tell the branches apart by a required constant");
         }
+    }
+
+    private boolean excludesOtherBranches(JsonPair.AlternativePair pair, JsonAlternative.BranchChoice choice) {
+        var proof = disjointness.amongBranchesOf(choice.owner());
+        return choice.others().allMatch(branch -> proof.excludes(pair.writer(), pair.kind(), branch));
     }
 }

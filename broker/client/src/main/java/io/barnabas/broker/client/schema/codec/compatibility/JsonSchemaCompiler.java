@@ -24,6 +24,11 @@ import io.barnabas.broker.client.schema.SchemaException;
 final class JsonSchemaCompiler {
     private static final int MAX_SUBSCHEMAS = 100_000;
 
+    /** Those of the drafts. Validators ignore others, such as zod's "starts_with" and Pydantic's "password". */
+    private static final Set<String> FORMATS = Set.of("""
+            date-time date time duration email idn-email hostname idn-hostname ipv4 ipv6 uri uri-reference iri
+            iri-reference uri-template uuid json-pointer relative-json-pointer regex""".split("\\s"));
+
     private final JsonRefIndex index;
     private final boolean readsAllKeywords;
     private final boolean isNew;
@@ -101,6 +106,11 @@ final class JsonSchemaCompiler {
             case "minimum" -> readBound(schema, keyword, "exclusiveMinimum", siblings);
             case "maximum" -> readBound(schema, keyword, "exclusiveMaximum", siblings);
             case "items" -> readList(schema, value.isArray() ? "prefixItems" : keyword, value);
+            case "format" -> {
+                if (FORMATS.contains(value.textValue())) {
+                    readByForm(schema, keyword, value);
+                }
+            }
             case "additionalItems" -> {
                 if (siblings.path("items").isArray()) {
                     readList(schema, "items", value);
