@@ -33,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The option --schema-registry of the quick start and of a local cluster. No command is told the registry's URL. */
 @Tag("slow")
+@Tag("suite-schemas")
 @Timeout(900)
 class LocalRegistryIT {
     @TempDir(factory = RoomyFolder.class)
@@ -60,7 +61,6 @@ class LocalRegistryIT {
 
     @Test
     @Tag("long")
-    @Tag("suite-schemas")
     void aSecuredClusterKeepsItsRegistryAndGivesItToANewNode() throws Exception {
         try {
             var urls = urlsIn(barnabas("cluster start --nodes 1 --secure --schema-registry --port "
