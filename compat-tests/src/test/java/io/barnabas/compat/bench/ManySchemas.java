@@ -61,7 +61,7 @@ record ManySchemas(Path home, int rounds, double scale) {
         for (var registry : registries) {
             figures.add(LOOKUP + ", live heap, MiB", registry.column, registry.broker.liveHeapMib());
             // After the restart, both compilers see the same requests.
-            figures.add(LOOKUP + ", from SIGKILL to the newest schema, s", registry.column, registry.restart());
+            figures.add(LOOKUP + ", from SIGKILL until all are loaded, s", registry.column, registry.restart());
             warmUp.repeat(LOOKUP, registry.broker, () -> registry.lookUp(lookups));
         }
         for (int round = 0; round < rounds; round++) {
@@ -133,7 +133,10 @@ record ManySchemas(Path home, int rounds, double scale) {
             broker.kill();
             long beganNanos = System.nanoTime();
             broker.start();
-            together(1, (connection, client) -> connection.lookUp(ids[ids.length - 1], ids.length - 1));
+            try (var connection = new RegistryConnection(port)) {
+                Failover.await("the schemas are loaded", connection::isUpToDate);
+                connection.lookUp(ids[ids.length - 1], ids.length - 1);
+            }
             return (System.nanoTime() - beganNanos) / 1e9;
         }
 

@@ -61,6 +61,19 @@ final class RegistryConnection implements AutoCloseable {
         }
     }
 
+    /** A broker answers with the code 50004 while it loads its schemas. */
+    boolean isUpToDate() throws IOException {
+        try {
+            get("/config");
+            return true;
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains("\"error_code\":50004")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     String get(String path) throws IOException {
         return send("GET " + path, "");
     }
