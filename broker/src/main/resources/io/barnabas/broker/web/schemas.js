@@ -53,7 +53,7 @@ function subjectLink(name) {
 export function subjectTable(topic) {
   const table = new Table([
     {title: 'Subject', value: String, show: subjectLink, wide: true},
-    {title: 'Topic', value: topicOf, show: topicLink},
+    {title: 'Topic', value: topicOf, show: (/** @type {string} */ name) => element('div.bounded', {}, topicLink(name))},
   ], {
     label: 'Subjects',
     sort: 'Subject',

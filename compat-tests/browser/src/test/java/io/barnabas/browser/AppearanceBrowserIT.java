@@ -52,7 +52,7 @@ class AppearanceBrowserIT {
     @SuppressWarnings("try") // An interrupt while the cluster stops may end the test.
     void eachViewFitsAndIsAccessible() throws Exception {
         axe = readAxe();
-        try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure");
+        try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure", "--schema-registry");
                 var browser = Browser.start()) {
             cluster.restartWith("admin.page.actions=local");
             addLongNames(cluster);
@@ -64,6 +64,10 @@ class AppearanceBrowserIT {
 
             topics(browser, page);
             groups(browser, page);
+            cluster.register(TOPIC + "-value", "avro", "\"int\"");
+            cluster.register(TOPIC + "-value", "avro", "\"long\"");
+            show(browser, page + "#/schemas", TOPIC, "subjects");
+            show(browser, page + "#/schemas/" + TOPIC + "-value", "1 line added", "subject");
             show(browser, page + "#/brokers", "Log directories", "brokers");
             show(browser, page + "#/brokers/1", "admin.page.actions", "broker");
             access(browser, page);
