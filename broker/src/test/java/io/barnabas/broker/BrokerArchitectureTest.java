@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.barnabas.broker.testing.HttpClientRule;
 import io.barnabas.storage.runtime.SystemAccess;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,11 @@ class BrokerArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("..broker.network.peer..")
                 .check(classes);
+    }
+
+    @Test
+    void thereIsOneHttpClient() {
+        HttpClientRule.check(classes);
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.barnabas.broker.tool;
 
-import java.net.URL;
-
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.testing.HttpClientRule;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -51,27 +50,9 @@ class ToolsArchitectureTest {
                 .check(classes);
     }
 
-    /** Only that client limits the time and the size of a whole response. */
     @Test
-    void nodesAndToolsHaveOneHttpClient() {
-        var product = new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .withImportOption(location -> !location.contains("-tests.jar"))
-                .importPackages("io.barnabas.broker", "io.barnabas.storage", "io.barnabas.metadata");
-        noClasses()
-                .that()
-                .resideOutsideOfPackage("..client.http")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("java.net.http")
-                .check(product);
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .haveNameMatching("javax?\\.net\\..*Https?URLConnection")
-                .orShould()
-                .callMethodWhere(target(owner(type(URL.class))).and(target(nameMatching("openConnection|openStream"))))
-                .check(product);
+    void thereIsOneHttpClient() {
+        HttpClientRule.check(classes);
     }
 
     /** The rehearsal exists to send raw requests, so that the JVM archives the classes that answer them. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.harness.TricklingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -124,21 +124,17 @@ class BoundedHttpClientTest {
     @Test
     void underscoresAndProxiesWorkAndNoThreadStays(@TempDir Path dir) throws Exception {
         int port = server.getAddress().getPort();
-        var process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 my_registry\n"),
-                        "-Dhttp.proxyHost=127.0.0.1",
-                        "-Dhttp.proxyPort=" + port,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FreshJvm.class.getName(),
-                        "http://my_registry:" + port + "/200/1",
-                        "http://me:secret@far.invalid/200/2")
-                .redirectErrorStream(true)
-                .start();
-        var output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        TestProcesses.succeed(new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 my_registry\n"),
+                "-Dhttp.proxyHost=127.0.0.1",
+                "-Dhttp.proxyPort=" + port,
+                "-cp",
+                System.getProperty("java.class.path"),
+                FreshJvm.class.getName(),
+                "http://my_registry:" + port + "/200/1",
+                "http://me:secret@far.invalid/200/2"));
 
-        assertEquals(0, process.waitFor(), output);
         assertEquals("my_registry:" + port, seen.get(0).getRequestHeaders().getFirst("Host"));
         assertEquals(URI.create("http://far.invalid/200/2"), seen.get(1).getRequestURI());
     }
