@@ -1,5 +1,6 @@
 package io.barnabas.broker.registry.rules;
 
+import io.barnabas.broker.client.schema.SchemaType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -149,7 +150,26 @@ final class SubmittedSchema {
                 .filter(version -> hasText(version, given.text()))
                 .filter(eligible)
                 .findFirst()
-                .or(() -> findByForm(eligible));
+                .or(() -> findByForm(eligible))
+                .or(() -> findMigratedDescriptor(eligible));
+    }
+
+    /**
+     * A descriptor says where its maps stand among the nested messages. Our text keeps that, because some clients count
+     * them in a record's path. The text that another registry has made of the same descriptor may have lost it.
+     */
+    private Optional<StoredVersion> findMigratedDescriptor(Predicate<StoredVersion> eligible) {
+        // Base64 has no braces, unlike any text with a message.
+        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF || given.text().contains("{")) {
+            return Optional.empty();
+        }
+        var vocabularies = vocabularies();
+        var alike = image.newestFirst(subject).filter(version -> vocabularies.contains(version.vocabulary()));
+        return Stream.concat(alike, image.newestFirst(subject).limit(RECENT_VERSIONS))
+                .filter(eligible.and(this::hasReferences))
+                .filter(version -> !printsAs(version, TextForm.CANONICAL, ResolvedSchema.digestOf(version.content().text())))
+                .filter(version -> printsAs(version, TextForm.MAPS_LAST, work.digest(resolved(), TextForm.MAPS_LAST)))
+                .findFirst();
     }
 
     private Optional<StoredVersion> findByForm(Predicate<StoredVersion> eligible) {

@@ -6,6 +6,8 @@ import io.barnabas.broker.client.schema.ParsedSchema;
 public enum TextForm {
     CANONICAL,
     NORMALIZED,
+    /** Normalized Protobuf with the maps after the nested messages. */
+    MAPS_LAST,
     /** Protobuf as a descriptor in Base64. */
     SERIALIZED,
     /** Avro with the definitions of the types that it refers to. */
@@ -15,6 +17,7 @@ public enum TextForm {
         return switch (this) {
             case CANONICAL -> schema.canonicalText();
             case NORMALIZED -> schema.normalizedText();
+            case MAPS_LAST -> schema.textWithMapsLast();
             case SERIALIZED -> schema.serializedText();
             case INLINED -> schema.inlinedText();
         };

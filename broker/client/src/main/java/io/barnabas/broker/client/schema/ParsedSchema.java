@@ -28,6 +28,11 @@ public interface ParsedSchema {
         return canonicalText();
     }
 
+    /** Like {@link #normalizedText}, but the place of Protobuf's maps among nested messages does not count either. */
+    default String textWithMapsLast() {
+        return normalizedText();
+    }
+
     /**
      * Returns why this schema may fail to read the writer's data, or nothing if it reads all. Another type of schema,
      * a spent budget and a change that cannot be judged are incompatibilities too.

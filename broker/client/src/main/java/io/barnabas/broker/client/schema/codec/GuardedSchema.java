@@ -31,6 +31,11 @@ record GuardedSchema(ParsedSchema schema) implements ParsedSchema {
     }
 
     @Override
+    public String textWithMapsLast() {
+        return guard(NOT_PRINTED, schema::textWithMapsLast);
+    }
+
+    @Override
     public String serializedText() {
         return guard(NOT_PRINTED, schema::serializedText);
     }

@@ -60,6 +60,11 @@ record ParsedProtobufSchema(ProtoSchema linked, FileDescriptorProto descriptor, 
     }
 
     @Override
+    public String textWithMapsLast() {
+        return ProtoPrinter.print(ProtoLayout.normalized(ProtoLayout.withMapsLast(descriptor)), options);
+    }
+
+    @Override
     public String serializedText() {
         var file = descriptor.toBuilder().setName(FILE_NAME);
         ProtoDeclarations.replaceOptions(file, (scope, each) -> ProtoMaps.withoutMark(each));

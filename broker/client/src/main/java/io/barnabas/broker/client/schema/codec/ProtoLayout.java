@@ -93,6 +93,18 @@ final class ProtoLayout {
         return canonical(file.build());
     }
 
+    /** This changes the indexes of messages, so the result serves only for a comparison. */
+    static FileDescriptorProto withMapsLast(FileDescriptorProto canonical) {
+        var file = canonical.toBuilder();
+        ProtoDeclarations.forEach(file, (scope, declaration) -> {
+            if (declaration instanceof DescriptorProto.Builder message) {
+                var nested = sorted(message.getNestedTypeList(), type -> type.getOptions().getMapEntry());
+                message.clearNestedType().addAllNestedType(nested);
+            }
+        });
+        return file.build();
+    }
+
     static boolean isInOneof(FieldDescriptorProtoOrBuilder field) {
         return field.hasOneofIndex() && !field.getProto3Optional();
     }
