@@ -74,7 +74,6 @@
     <avro.version>1.12.2</avro.version>
     <!-- Only for google/type/*.proto. 2.59.2 defines the same types, but its POM adds repositories. -->
     <common-protos.version>2.9.0</common-protos.version>
-    <wire.version>7.2.2</wire.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
 
@@ -340,25 +339,6 @@
           <exclusion>
             <groupId>org.apache.commons</groupId>
             <artifactId>commons-compress</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.wire</groupId>
-        <artifactId>wire-schema-jvm</artifactId>
-        <version>${wire.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.google.guava</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.squareup</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.palantir.javapoet</groupId>
-            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

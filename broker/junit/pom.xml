@@ -18,7 +18,7 @@
   <properties>
     <!-- The content of the jar. Not target/classes, where tests would find the libraries of an earlier build. -->
     <jar.directory>${project.build.directory}/jar</jar.directory>
-    <schema.libraries>annotations,avro,jackson-annotations,jackson-databind,json-schema-validator,kotlin-stdlib,okio-jvm,wire-runtime-jvm,wire-schema-jvm</schema.libraries>
+    <schema.libraries>avro,jackson-annotations,jackson-databind,json-schema-validator</schema.libraries>
   </properties>
 
   <dependencies>

@@ -59,8 +59,6 @@
         <exclude>org.apache.httpcomponents.*:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
         <exclude>org.apache.avro:*</exclude>
-        <exclude>com.squareup.*:*</exclude>
-        <exclude>org.jetbrains*:*</exclude>
         <exclude>com.networknt:*</exclude>
         <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
         <exclude>com.fasterxml.jackson.core:jackson-annotations</exclude>
@@ -73,8 +71,6 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.apache.avro:*</include>
-        <include>com.squareup.*:*</include>
-        <include>org.jetbrains*:*</include>
         <include>com.networknt:*</include>
         <include>com.fasterxml.jackson.core:jackson-databind</include>
         <include>com.fasterxml.jackson.core:jackson-annotations</include>

@@ -180,7 +180,6 @@ class BrokerArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "org.apache.avro..",
-                        "com.squareup..",
                         "com.networknt..",
                         "com.fasterxml.jackson.databind..",
                         "..client.schema.codec..")

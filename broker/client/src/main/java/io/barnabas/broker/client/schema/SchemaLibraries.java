@@ -68,7 +68,7 @@ public final class SchemaLibraries {
         try {
             if (parser == null) {
                 parser = new LibraryFolder(FOLDER, SchemaLibraries.class, PACKAGE)
-                        .open("com/squareup/wire/schema/Location.class")
+                        .open("org/apache/avro/Schema.class")
                         .orElseThrow(() -> new SchemaException("The libraries for schemas are missing. The distribution"
                                 + " has them in libs/" + FOLDER
                                 + "; a broker that is embedded in a test needs schemaRegistry = true."))

@@ -129,7 +129,7 @@ final class ProtoLayout {
         optional.forEach(field -> {
             var name = new StringBuilder(field.getName().startsWith("_") ? "" : "_").append(field.getName());
             while (!names.add(name.toString())) {
-                name.insert(0, 'X');
+                name.append('_').append(message.getOneofDeclCount());
             }
             field.setOneofIndex(message.getOneofDeclCount());
             message.addOneofDeclBuilder().setName(name.toString());
