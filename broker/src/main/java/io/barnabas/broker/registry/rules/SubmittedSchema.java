@@ -1,6 +1,5 @@
 package io.barnabas.broker.registry.rules;
 
-import io.barnabas.broker.client.schema.SchemaType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.schema.SchemaType;
 import io.barnabas.broker.registry.state.QualifiedSubject;
 import io.barnabas.broker.registry.state.RegistryError;
 import io.barnabas.broker.registry.state.RegistryException;
@@ -167,7 +167,10 @@ final class SubmittedSchema {
         var alike = image.newestFirst(subject).filter(version -> vocabularies.contains(version.vocabulary()));
         return Stream.concat(alike, image.newestFirst(subject).limit(RECENT_VERSIONS))
                 .filter(eligible.and(this::hasReferences))
-                .filter(version -> !printsAs(version, TextForm.CANONICAL, ResolvedSchema.digestOf(version.content().text())))
+                .filter(version -> !printsAs(
+                        version,
+                        TextForm.CANONICAL,
+                        ResolvedSchema.digestOf(version.content().text())))
                 .filter(version -> printsAs(version, TextForm.MAPS_LAST, work.digest(resolved(), TextForm.MAPS_LAST)))
                 .findFirst();
     }

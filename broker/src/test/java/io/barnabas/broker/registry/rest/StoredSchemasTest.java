@@ -2,9 +2,13 @@ package io.barnabas.broker.registry.rest;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.client.schema.SchemaLibraries;
+import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.client.schema.SchemaType;
 import io.barnabas.broker.registry.state.CompactedLogs;
 import io.barnabas.broker.registry.state.SchemaContent;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,19 @@ class StoredSchemasTest {
                 POST /subjects/a/versions {'schemaType':$TYPE,'schema':$SENT} -> {'id':7,'version':1}
                 POST /subjects/b/versions {'schemaType':$TYPE,'schema':$SENT} -> {'id':7}
                 GET /subjects/b/versions/1 -> {'schema':$STORED,'guid':'00010203-0405-0607-0809-0a0b0c0d0e0f'}
+                """);
+    }
+
+    @Test
+    void thePlaceOfAMapCountsUnlessAnotherRegistryMayHaveLostIt() {
+        var source = new SchemaSource(SchemaType.PROTOBUF, "message M { message N {} map<int32, N> a = 1; }", Map.of());
+        registry.define("DESCRIPTOR", SchemaLibraries.parseNew(source).serializedText())
+                .define("MAPPED", "message M { map<int32, N> a = 1; message N {} }");
+        registry.expect("POST /subjects/ours/versions {'schemaType':'PROTOBUF','schema':$MAPPED} -> {'id':1}");
+        registry.stored("migrated", 1, 7, "'schemaType':'PROTOBUF','schema':$MAPPED");
+        registry.expect("""
+                POST /subjects/migrated {'schemaType':'PROTOBUF','schema':$DESCRIPTOR} -> {'id':7}
+                POST /subjects/ours/versions {'schemaType':'PROTOBUF','schema':$DESCRIPTOR} -> {'id':8}
                 """);
     }
 

@@ -109,6 +109,11 @@ class ProtobufTextsTest {
     }
 
     @Test
+    void anOptionThatAnInnerScopeHidesGetsItsAbsoluteName() throws IOException {
+        assertTrue(parse(ofProtoc("proto2")).canonicalText().contains("option (.shop.shop.needed) = true;"));
+    }
+
+    @Test
     void randomSchemasSurviveEachForm() throws Exception {
         for (long seed : SeedRange.of(1, 15).stream().toArray()) {
             var schema = new RandomProtoSchema(new Random(seed));
@@ -149,6 +154,8 @@ class ProtobufTextsTest {
         message M { option (x) = { y: [-1, 2] }; }
         message M { option (x) = '\\d'; }
         message M { option (x) = 'd'; }
+        message M { optional bytes a=1 [targets=NEWER, targets=TARGET_TYPE_FILE]; }
+        message M { optional bytes a=1 [targets=TARGET_TYPE_FILE, targets=NEWER]; }
         message M { optional bytes a=1; }
         message M { optional bytes a=1 [default='']; }
         message M { optional bytes a=1 [default='\\377']; }
@@ -225,6 +232,7 @@ class ProtobufTextsTest {
                 .canonicalText()
                 .contains(" ".repeat(198) + "message M"));
         refused("100 levels", () -> parse("message M {".repeat(101) + "}".repeat(101)));
+        refused("50000 declarations", () -> parse(repeated(17_000, "", i -> "message M" + i + "{}")));
         refused("100 levels", () -> parse("option (a) = " + "[".repeat(100_000)));
         refused("100 levels", () -> parse("option " + "(a).".repeat(100_000)));
         refused("does not end", () -> parse("/* ".repeat(100_000)));

@@ -20,6 +20,7 @@ final class ProtoDeclarations {
     /** The end of a range that reaches {@code max}. A message's ranges exclude their end, an enum's include it. */
     static final int END_OF_FIELD_NUMBERS = 1 << 29;
 
+    private static final int PARTS_OF_A_MESSAGE = 3;
     private static final int UNINTERPRETED = MessageOptions.UNINTERPRETED_OPTION_FIELD_NUMBER;
 
     private ProtoDeclarations() {}
@@ -52,6 +53,19 @@ final class ProtoDeclarations {
                 visit(scope, service.getMethodBuilderList(), visitor);
             }
         }
+    }
+
+    /** Counts the parts of a descriptor at all levels, which is a measure of the heap that linking it takes. */
+    static int countParts(Message declaration) {
+        int count = declaration instanceof DescriptorProto ? PARTS_OF_A_MESSAGE : 1;
+        for (var value : declaration.getAllFields().values()) {
+            if (value instanceof List<?> list) {
+                count += list.stream()
+                        .mapToInt(each -> each instanceof Message part ? countParts(part) : 1)
+                        .sum();
+            }
+        }
+        return count;
     }
 
     static String fullName(String scope, String name) {

@@ -32,6 +32,7 @@ final class ProtoFiles {
     private static final String MAIN = "schema";
     private static final int MAX_NAMED_IMPORTS = 10;
     private static final int MAX_IMPORTS = 1_000;
+    private static final int MAX_PARTS = 50_000;
 
     /** A field keeps it, because a logger that is collected forgets its filter. */
     private static final Logger LIBRARY_LOG = Logger.getLogger(Descriptors.class.getName());
@@ -47,6 +48,7 @@ final class ProtoFiles {
     private final ProtoSymbols symbols = new ProtoSymbols();
     private final ProtoOptions standardOptions = new ProtoOptions(symbols, List.of());
     private final boolean isForRegistry;
+    private int parts;
 
     /** A schema with all that it declares, also what does not concern the data. */
     record WholeFile(ProtoSchema linked, FileDescriptorProto declared, ProtoOptions options) {}
@@ -197,6 +199,11 @@ final class ProtoFiles {
             }
         }
         names.addProtobuf(file);
+        parts += ProtoDeclarations.countParts(file.build());
+        if (parts > MAX_PARTS) {
+            throw new SchemaException("A Protobuf schema with its imports may have " + MAX_PARTS
+                    + " declarations. A message counts as three.");
+        }
         symbols.define(file);
         symbols.qualify(file);
         standardOptions.interpret(file);

@@ -98,7 +98,8 @@ final class ProtoLayout {
         var file = canonical.toBuilder();
         ProtoDeclarations.forEach(file, (scope, declaration) -> {
             if (declaration instanceof DescriptorProto.Builder message) {
-                var nested = sorted(message.getNestedTypeList(), type -> type.getOptions().getMapEntry());
+                var nested = sorted(
+                        message.getNestedTypeList(), type -> type.getOptions().getMapEntry());
                 message.clearNestedType().addAllNestedType(nested);
             }
         });

@@ -19,6 +19,8 @@ final class ProtoLiterals {
     private static final Pattern INTEGER = Pattern.compile("(-?)(?:0[xX](\\p{XDigit}+)|0([0-7]+)|(\\d+))");
     private static final Pattern DECIMAL = Pattern.compile("-?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");
     private static final int MAX_PLAIN_SCALE = 15;
+    private static final int FLOAT_DIGITS = 6;
+    private static final int DOUBLE_DIGITS = 15;
 
     private ProtoLiterals() {}
 
@@ -71,7 +73,7 @@ final class ProtoLiterals {
         return new BigInteger(text, integer.group(3) == null ? 10 : 8).toString();
     }
 
-    /** Returns the fewest digits that give the number back. Those of Double.toString depend on the Java version. */
+    /** Returns enough digits to give the number back. Those of Double.toString depend on the Java version. */
     static String ofFloatingPoint(double value, boolean isFloat) {
         if (Double.isNaN(value)) {
             return "nan";
@@ -80,8 +82,8 @@ final class ProtoLiterals {
             return (Math.copySign(1, value) < 0 ? "-" : "") + (value == 0 ? "0" : "inf");
         }
         var exact = new BigDecimal(value).round(MathContext.DECIMAL128);
-        for (int digits = 1; ; digits++) {
-            var rounded = exact.round(new MathContext(digits));
+        for (int digits = isFloat ? FLOAT_DIGITS : DOUBLE_DIGITS; ; digits++) {
+            var rounded = exact.round(new MathContext(digits)).stripTrailingZeros();
             if ((isFloat ? rounded.floatValue() : rounded.doubleValue()) == value) {
                 return Math.abs(rounded.scale()) <= MAX_PLAIN_SCALE ? rounded.toPlainString() : rounded.toString();
             }

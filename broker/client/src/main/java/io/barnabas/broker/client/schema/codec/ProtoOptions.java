@@ -85,12 +85,17 @@ final class ProtoOptions {
 
     private Message interpret(String scope, Message options) throws InvalidProtocolBufferException {
         var bytes = ProtoDeclarations.withUninterpreted(options, List.of()).toByteString();
+        var leftNames = new HashSet<String>();
         var left = new ArrayList<UninterpretedOption>();
         for (var option : ProtoDeclarations.uninterpreted(options)) {
-            var encoded = encode(scope, option, options.newBuilderForType());
+            // The values of a repeated option must keep their order.
+            var encoded = leftNames.contains(ProtoDeclarations.nameOf(option))
+                    ? Optional.<ByteString>empty()
+                    : encode(scope, option, options.newBuilderForType());
             bytes = bytes.concat(encoded.orElse(ByteString.EMPTY));
             if (encoded.isEmpty() || option.equals(ProtoMaps.DECLARED)) {
                 left.add(option);
+                leftNames.add(ProtoDeclarations.nameOf(option));
             }
         }
         // Decoding merges the parts of a value, so that equal options have equal bytes.
@@ -117,7 +122,10 @@ final class ProtoOptions {
         if (!field.isExtension()) {
             return ProtoDeclarations.namePart(field.getName(), false);
         }
-        boolean isHidden = !symbols.findExtension(scope, field.getFullName()).equals(Optional.of(field.getFullName()));
+        // Clients may recognize Confluent's tags by this spelling, so it stays also in a package like io.confluent.
+        boolean isHidden = field.getFile().getPackage().equals("confluent")
+                ? !symbols.findExtension(scope, field.getFullName()).equals(Optional.of(field.getFullName()))
+                : symbols.isHidden(scope, field.getFullName());
         return ProtoDeclarations.namePart((isHidden ? "." : "") + field.getFullName(), true);
     }
 

@@ -77,6 +77,9 @@ final class ProtoSymbols {
     void qualify(FileDescriptorProto.Builder file) {
         ProtoDeclarations.forEach(file, (scope, declaration) -> {
             if (declaration instanceof FieldDescriptorProto.Builder field) {
+                if (!field.hasType() && !field.hasTypeName()) {
+                    throw new IllegalArgumentException("the field " + field.getName() + " has no type");
+                }
                 find(scope, field.getExtendee(), TYPES).ifPresent(type -> field.setExtendee(type.absoluteName));
                 find(scope, field.getTypeName(), TYPES).ifPresent(type -> {
                     field.setTypeName(type.absoluteName);
@@ -99,6 +102,17 @@ final class ProtoSymbols {
     /** Returns the full name, without a dot at its start. */
     Optional<String> findExtension(String scope, String name) {
         return find(scope, name, Set.of(SymbolKind.EXTENSION)).map(found -> found.absoluteName.substring(1));
+    }
+
+    /** Whether protoc would look for a full name in an inner scope, because that has the name's first part. */
+    boolean isHidden(String scope, String fullName) {
+        var first = fullName.split("\\.", 2)[0];
+        for (var inner = scopes.get(scope); inner.outer != null; inner = inner.outer) {
+            if (inner.members.containsKey(first)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Optional<ScopeNode> find(String scope, String name, Set<SymbolKind> kinds) {
