@@ -36,6 +36,9 @@ final class SubmittedSchema {
     private final TextForm form;
     private final SchemaContent given;
 
+    /** Null until it is needed. It takes a digest of the whole text, perhaps while other writes wait. */
+    private ResolvedSchema resolved;
+
     SubmittedSchema(RegistryView view, QualifiedSubject subject, SchemaRequest request) {
         this.image = view.image();
         this.work = view.work();
@@ -97,7 +100,10 @@ final class SubmittedSchema {
     }
 
     ResolvedSchema resolved() {
-        return ResolvedSchema.of(image, subject, given);
+        if (resolved == null) {
+            resolved = ResolvedSchema.of(image, subject, given);
+        }
+        return resolved;
     }
 
     /** The text that a new id gets. */
