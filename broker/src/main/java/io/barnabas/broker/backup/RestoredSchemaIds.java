@@ -17,7 +17,7 @@ import io.barnabas.protocol.tier.StoreLayout;
  */
 record RestoredSchemaIds(BackupContext context, BackupName name, BackupData backup, List<PlannedTopic> topics) {
     /** One would not do: unclean elections or a take-over may have left gaps after the last backup. */
-    private static final int NEW_GAPS = 10;
+    private static final int NEW_GAPS = 3 * SchemaTopic.GAPS_AFTER_MOVE;
 
     /** Returns the count of gaps that the cluster needs, or 0 if the restore does not concern its registry. */
     int plan(MetadataImage image, RestoreFindings findings) throws IOException {

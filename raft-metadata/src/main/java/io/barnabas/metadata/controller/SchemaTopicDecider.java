@@ -86,17 +86,22 @@ record SchemaTopicDecider(
             throw new ApiException(ErrorCode.of(result.errorCode()), result.errorMessage());
         }
         var records = new ArrayList<ApiMessage>(creation.records());
-        records.addAll(assign(image, result.topicId(), mayHaveLostSchemas(image) ? 1 : 0));
+        records.addAll(assign(image, result.topicId(), gapsOfNewTopic(image)));
         // A backup that is under way would otherwise get records without their schemas.
         records.addAll(coverByBackups(image.applyAll(records)));
         return records;
     }
 
     /** Records that were migrated, restored or kept from lost metadata may have the ids of another topic _schemas. */
-    private static boolean mayHaveLostSchemas(MetadataImage image) {
-        return image.schemaTopic().wasUsed()
-                || image.topics().all().stream()
-                        .anyMatch(topic -> topic.partition(0).leaderEpoch() >= INHERITED_EPOCH);
+    private static int gapsOfNewTopic(MetadataImage image) {
+        if (image.topics().all().stream().anyMatch(SchemaTopicDecider::isInherited)) {
+            return SchemaTopic.GAPS_AFTER_MOVE;
+        }
+        return image.schemaTopic().wasUsed() ? 1 : 0;
+    }
+
+    private static boolean isInherited(TopicImage topic) {
+        return topic.partition(0).leaderEpoch() >= INHERITED_EPOCH;
     }
 
     /** Tiers the topic of any registry, so that backups have it. It is compacted, and so stays whole on the disks. */
@@ -157,7 +162,7 @@ record SchemaTopicDecider(
             throw new ApiException(ErrorCode.POLICY_VIOLATION, String.join(" ", obstacles));
         }
         var records = new ArrayList<>(setOwnConfigs(image));
-        records.addAll(assign(image, topic.id(), 1));
+        records.addAll(assign(image, topic.id(), isInherited(topic) ? SchemaTopic.GAPS_AFTER_MOVE : 1));
         records.add(newEpoch(topic));
         return records;
     }

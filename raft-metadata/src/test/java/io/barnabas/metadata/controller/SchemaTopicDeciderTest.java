@@ -161,7 +161,7 @@ class SchemaTopicDeciderTest {
         image = Deciders.topic(image, "orders", 1, 1);
         commit(HistoryDecider.abandon(image, new AbandonHistoryRequest().minLeaderEpoch(100_000)));
         ask(CREATE);
-        assertEquals(10_000, image.schemaTopic().idsToSkip(null, 0));
+        assertEquals(100_000, image.schemaTopic().idsToSkip(null, 0));
     }
 
     @Test

@@ -5,6 +5,8 @@ public final class SchemaTopic {
     public static final String NAME = "_schemas";
     /** How many ids the registry skips when clients may know some that the topic lacks. */
     public static final int IDS_PER_GAP = 10_000;
+    /** How many gaps it leaves after the records of another cluster, whose registry may have left gaps since. */
+    public static final int GAPS_AFTER_MOVE = 10;
 
     private SchemaTopic() {}
 }

@@ -55,7 +55,7 @@ public final class MigrationTool {
     }
 
     /** @return the exit code */
-    static int run(List<String> args, PrintStream out, PrintStream err) {
+    public static int run(List<String> args, PrintStream out, PrintStream err) {
         if (args.contains("--help") || args.contains("-h")) {
             out.println(USAGE);
             return 0;

@@ -62,7 +62,7 @@ class SchemaMigrationIT {
         source.done("schema release --yes");
         assertHas(target.done(CUT_OVER), "schema take-over");
         target.done("schema take-over --yes");
-        assertEquals(known.highestId() + 10_001, known.register(target.registry(), "AtTarget"));
+        assertEquals(known.highestId() + 100_001, known.register(target.registry(), "AtTarget"));
         known.assertServedBy(target.registry());
 
         source.done("schema take-over --yes");
@@ -82,7 +82,7 @@ class SchemaMigrationIT {
         var everywhere = known.copy();
         target.done("mirror detach --yes");
         target.done("schema take-over --yes");
-        assertEquals(10_013, everywhere.register(target.registry(), "Rehearsed"));
+        assertEquals(100_013, everywhere.register(target.registry(), "Rehearsed"));
         target.done("mirror recopy _schemas --yes");
         target.shows("mirror status --json", "\"records\":25,");
         KnownSchemas.assertReadOnly(target.registry());
@@ -94,7 +94,7 @@ class SchemaMigrationIT {
         assertHas(late.err(), "version 1 of Foreign13, with the id 13");
         assertFalse(target.read(NAME).contains("Foreign13"));
         target.done("schema take-over --yes");
-        assertEquals(20_013, everywhere.register(target.registry(), "Moved"));
+        assertEquals(200_013, everywhere.register(target.registry(), "Moved"));
 
         var text = KnownSchemas.get(source.registry() + "/schemas/ids/13").get("schema");
         KnownSchemas.succeed("PUT", target.registry() + "/mode/Foreign13?force=true", Map.of("mode", "IMPORT"));

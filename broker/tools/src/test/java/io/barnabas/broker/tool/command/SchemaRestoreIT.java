@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@link KnownSchemas} fails these tests if a restored registry gives out an id that any earlier one has given. */
 @Tag("slow")
+@Tag("suite-schemas")
 class SchemaRestoreIT extends OnOneStore {
     private final KnownSchemas known = new KnownSchemas();
 
@@ -71,7 +72,6 @@ class SchemaRestoreIT extends OnOneStore {
 
     @Test
     @Tag("long")
-    @Tag("suite-schemas")
     void restoresWithoutTheTopicSkipToo() throws Exception {
         var old = withRegistry("old");
         old.topics().create("orders", BackedUpCluster.TIERED);
