@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
 
+import io.barnabas.broker.http.FairThreads;
 import io.barnabas.broker.request.PrincipalSemaphore;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -31,9 +32,13 @@ final class HttpEventLoop {
     private final HttpService service;
     private final PrincipalSemaphore requestMemory;
     private final EventLoop loop;
+    /** Separate, so that the requests of connected clients do not wait behind a crowd of new ones. */
+    private final FairThreads handshakes;
 
     HttpEventLoop(HttpService service, HttpSeats seats) {
         this.service = service;
+        handshakes = new FairThreads(
+                service.name() + "-tls", Math.max(1, Runtime.getRuntime().availableProcessors() / 4));
         requestMemory = new PrincipalSemaphore(service.limits()::requestBytes);
         var threads = new DefaultThreadFactory(service.name() + "-io", true);
         loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()).next();
@@ -48,7 +53,7 @@ final class HttpEventLoop {
                 .setAllocator(HEAP)
                 .setRecvByteBufAllocator(
                         new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
-        tls.ifPresent(context -> HttpsHandshakeTasks.addTls(channel.pipeline(), context, service.threads(), seat));
+        tls.ifPresent(context -> HttpsHandshakeTasks.addTls(channel.pipeline(), context, handshakes, seat));
         channel.pipeline()
                 .addLast(new HttpResponseEncoder(), new HttpConnection(channel, service, seat, requestMemory));
         loop.register(channel).addListener(registration -> {
@@ -59,6 +64,7 @@ final class HttpEventLoop {
     }
 
     void close() {
+        handshakes.close();
         loop.parent().shutdownGracefully(0, CLOSE_S, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_S, TimeUnit.SECONDS);
     }
 }

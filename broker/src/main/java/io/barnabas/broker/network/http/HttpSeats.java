@@ -30,6 +30,9 @@ final class HttpSeats {
     /** A holder whose connection had to make room gets no grace for so long, or its flood would fill the backlog. */
     private static final long WITHOUT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** What is left of the grace during that time on a port for applications. */
+    private static final long SHORT_GRACE_NANOS = WITHOUT_GRACE_NANOS / 2;
+
     private static final long LOOK_AGAIN_MS = 20;
 
     private final HttpLimits limits;
@@ -58,6 +61,7 @@ final class HttpSeats {
         private Phase phase = Phase.TRANSFERRING;
         private long sinceNanos = nanoTime.getAsLong();
 
+        private boolean hasBegunTls;
         private OptionalLong pausedAtNanos = OptionalLong.empty();
 
         private Seat(String holder) {
@@ -78,9 +82,10 @@ final class HttpSeats {
             }
         }
 
-        /** The time until {@link #resumeClock} does not count, because the client waits for the server. */
+        /** The time until {@link #resumeClock} does not count, because the TLS handshake waits for the server. */
         void pauseClock() {
             synchronized (HttpSeats.this) {
+                hasBegunTls = true;
                 pausedAtNanos = OptionalLong.of(pausedAtNanos.orElseGet(nanoTime));
             }
         }
@@ -197,8 +202,14 @@ final class HttpSeats {
 
     private boolean hasGrace(Seat seat, long now) {
         boolean floods = seat.holder.equals(floodingHolder) && now - floodSeenNanos < WITHOUT_GRACE_NANOS;
-        return seat.waitedNanos(now) < limits.graceNanos()
-                && (seat.phase == Phase.IDLE ? limits.servesApplications() : !floods);
+        long waited = seat.waitedNanos(now);
+        if (!limits.servesApplications()) {
+            return seat.phase != Phase.IDLE && !floods && waited < limits.graceNanos();
+        }
+        // One slow client must not cost a crowd behind the same address its connections, least of all amid handshakes.
+        boolean isHurried =
+                floods && (seat.phase == Phase.QUEUED || (seat.phase == Phase.TRANSFERRING && !seat.hasBegunTls));
+        return waited < (isHurried ? SHORT_GRACE_NANOS : limits.graceNanos());
     }
 
     /** Ends the connections whose time is over. */

@@ -7,6 +7,6 @@ import io.barnabas.broker.http.HttpRoutes;
  * What a {@link NettyHttpServer} serves.
  *
  * @param name begins the names of the server's threads
- * @param threads run authentications, handlers and TLS handshakes. The server closes them
+ * @param threads run authentications and handlers. The server closes them
  */
 public record HttpService(String name, HttpRoutes routes, FairThreads threads, HttpLimits limits) {}

@@ -43,14 +43,22 @@ final class HttpsHandshakeTasks extends ChannelOutboundHandlerAdapter implements
         running.incrementAndGet();
         seat.pauseClock();
         threads.of(seat.holder()).execute(() -> {
-            seat.resumeClock();
             if (pipeline.channel().isActive()) {
                 task.run();
             }
+
             if (running.decrementAndGet() == 0 && pipeline.channel().isActive()) {
-                pipeline.read();
+                // This follows the task with which Netty sends the result, so a busy loop does not count either.
+                pipeline.channel().eventLoop().execute(this::resume);
             }
         });
+    }
+
+    private void resume() {
+        if (running.get() == 0) {
+            seat.resumeClock();
+            pipeline.read();
+        }
     }
 
     @Override
