@@ -254,7 +254,7 @@ final class BackupRun implements BackupTask {
                 .problems(cuts.problems())
                 .schemaTopicId(image.schemaTopic().topicId())
                 .schemaGapSeries(image.schemaTopic().gapSeries())
-                .schemaGaps(image.schemaTopic().gaps())
+                .schemaGaps(image.schemaTopic().gapsWithReserved())
                 .protectiveConfigs(SavedProtectiveConfigs.save(context.config()))
                 .settingPages(SavedSettings.of(image, withUsers));
         long completeMs = name.timeMs();

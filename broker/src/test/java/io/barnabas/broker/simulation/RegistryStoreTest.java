@@ -238,6 +238,27 @@ class RegistryStoreTest {
     }
 
     @Test
+    void lostIdsBeyondOneGapAreNotUsedAgain() {
+        registry.await(registry.write(1, List.of(version("imported", 100_001, "imported"))));
+        int lost = registry.register(2, "lost");
+        cluster.machines().forEach(machine -> cluster.takeDown(machine, Crash.NEW_DISK));
+        cluster.machines().forEach(SimulatedMachine::start);
+        script.await("the replicas are back", () -> IntStream.rangeClosed(1, 3).allMatch(script::isServing));
+
+        int id = registry.register(1, "new");
+        assertTrue(id > lost, id + " after " + lost);
+    }
+
+    @Test
+    void aHugeIdInOneContextLeavesIdsForTheOthers() {
+        registry.await(registry.write(1, List.of(version(":.other:last", Integer.MAX_VALUE, "last"))));
+        registry.ask(SchemaTopicAction.RELEASE);
+        registry.ask(SchemaTopicAction.TAKE_OVER);
+
+        assertEquals(1 + SchemaTopic.IDS_PER_GAP, registry.register(1, "new"));
+    }
+
+    @Test
     void aNewTopicHasNeitherTheSchemasNorTheIdsOfTheOldOne() {
         registry.register(1, "old");
         registry.ask(SchemaTopicAction.RELEASE);

@@ -182,8 +182,9 @@ final class Elections {
         if (!tracksElr
                 && leader == NO_LEADER
                 && partition.isr().equals(List.of(unclean))
-                && partition.replicas().size() > 1) {
+                && (partition.replicas().size() > 1 || image.schemaTopic().protects(topic.name()))) {
             // That replica may have lost records that the others have, so it must not lead just because it returns.
+            // The only replica of the schemas does lead again, but by an unclean election, which makes ids skip.
             changed = true;
             change.isr(List.of()).lastKnownElr(List.of(unclean));
         }

@@ -41,6 +41,8 @@ record SchemaTopicDecider(
     private static final int MAX_BATCH_BYTES = 8 << 20;
     /** Leader epochs jump at least this far in each migration and recovery. Elections alone never come here. */
     private static final int INHERITED_EPOCH = 100_000;
+    /** Producer ids jump at least this far after lost metadata, even before any topic is back. */
+    private static final long INHERITED_PRODUCER_ID = 1_000_000_000;
 
     Decision<SchemaTopicResponse> decide(MetadataImage image, SchemaTopicRequest request, String requester) {
         List<ApiMessage> records;
@@ -50,6 +52,7 @@ record SchemaTopicDecider(
                 case CREATE -> create(image, request.replicationFactor());
                 case TAKE_OVER -> takeOver(image);
                 case RELEASE -> release(image);
+                case RESERVE -> reserve(image.schemaTopic(), request.highestId());
             };
         } catch (ApiException e) {
             return Decision.nothing(describe(image).errorCode(e.error().code()).errorMessage(e.getMessage()));
@@ -61,6 +64,9 @@ record SchemaTopicDecider(
             return Decision.nothing(describe(image));
         }
         var response = describe(image.applyAll(records));
+        if (response.ours() == image.schemaTopic().isOurs()) {
+            return Decision.of(records, response);
+        }
         var change = response.ours() ? "gave the topic _schemas to" : "released the topic _schemas from";
         return new Decision<>(records, response, ChangeNote.of(requester, change + " the built-in schema registry"));
     }
@@ -94,7 +100,8 @@ record SchemaTopicDecider(
 
     /** Records that were migrated, restored or kept from lost metadata may have the ids of another topic _schemas. */
     private static int gapsOfNewTopic(MetadataImage image) {
-        if (image.topics().all().stream().anyMatch(SchemaTopicDecider::isInherited)) {
+        if (image.topics().all().stream().anyMatch(SchemaTopicDecider::isInherited)
+                || image.producerIds().nextProducerId() >= INHERITED_PRODUCER_ID) {
             return SchemaTopic.GAPS_AFTER_MOVE;
         }
         return image.schemaTopic().wasUsed() ? 1 : 0;
@@ -139,7 +146,10 @@ record SchemaTopicDecider(
         records.addAll(store(
                 image,
                 new SchemaTopicImage(
-                        isOurs ? topic.id() : Uuid.ZERO, series, Math.max(before.gaps(), request.schemaGaps()))));
+                        isOurs ? topic.id() : Uuid.ZERO,
+                        series,
+                        Math.max(before.gaps(), request.schemaGaps()),
+                        before.reservedId())));
         return records;
     }
 
@@ -174,10 +184,23 @@ record SchemaTopicDecider(
                 : List.of();
     }
 
+    private static List<ApiMessage> reserve(SchemaTopicImage schemas, int id) {
+        if (id > SchemaTopic.MAX_RESERVED_ID) {
+            throw new IllegalArgumentException("The id " + id + " is too high for a reservation.");
+        }
+        return schemas.isOurs() && !schemas.covers(id)
+                ? List.of(schemas.toRecord().reservedId(id))
+                : List.of();
+    }
+
     private List<ApiMessage> assign(MetadataImage image, Uuid topicId, int newGaps) {
         return store(
                 image,
-                new SchemaTopicImage(topicId, series(image), image.schemaTopic().gaps() + newGaps));
+                new SchemaTopicImage(
+                        topicId,
+                        series(image),
+                        image.schemaTopic().gaps() + newGaps,
+                        image.schemaTopic().reservedId()));
     }
 
     private Uuid series(MetadataImage image) {

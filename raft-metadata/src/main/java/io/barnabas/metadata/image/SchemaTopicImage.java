@@ -11,13 +11,13 @@ import io.barnabas.protocol.schema.SchemaTopic;
  *
  * <p>The gaps are counted here because the topic can also lose the record of an earlier gap.
  */
-public record SchemaTopicImage(Uuid topicId, Uuid gapSeries, int gaps) {
+public record SchemaTopicImage(Uuid topicId, Uuid gapSeries, int gaps, int reservedId) {
     public static final String NAME = SchemaTopic.NAME;
     /** The state of a cluster whose built-in registry has never written. */
-    public static final SchemaTopicImage UNUSED = new SchemaTopicImage(Uuid.ZERO, Uuid.ZERO, 0);
+    public static final SchemaTopicImage UNUSED = new SchemaTopicImage(Uuid.ZERO, Uuid.ZERO, 0, 0);
 
     static SchemaTopicImage of(SchemaTopicRecord record) {
-        return new SchemaTopicImage(record.topicId(), record.gapSeries(), record.gaps());
+        return new SchemaTopicImage(record.topicId(), record.gapSeries(), record.gaps(), record.reservedId());
     }
 
     /** Whether the topic exists, and the built-in registry writes it. */
@@ -44,8 +44,18 @@ public record SchemaTopicImage(Uuid topicId, Uuid gapSeries, int gaps) {
         return (pending < 0 ? 1 : pending) * SchemaTopic.IDS_PER_GAP;
     }
 
+    /** Whether the next gap would end above this id, even if the topic had lost all its records. */
+    public boolean covers(int id) {
+        return id <= Math.max(reservedId, (long) gaps * SchemaTopic.IDS_PER_GAP) + SchemaTopic.IDS_PER_GAP;
+    }
+
+    /** How many gaps other metadata must count to leave out the reserved ids too. */
+    public int gapsWithReserved() {
+        return Math.max(gaps, (reservedId + SchemaTopic.IDS_PER_GAP - 1) / SchemaTopic.IDS_PER_GAP);
+    }
+
     public SchemaTopicImage released() {
-        return new SchemaTopicImage(Uuid.ZERO, gapSeries, gaps);
+        return new SchemaTopicImage(Uuid.ZERO, gapSeries, gaps, reservedId);
     }
 
     /** Counts an unclean election. The image does that itself, so that no decider can elect without it. */
@@ -54,11 +64,15 @@ public record SchemaTopicImage(Uuid topicId, Uuid gapSeries, int gaps) {
                 && now.leader() != PartitionImage.NO_LEADER
                 && !before.isr().contains(now.leader())
                 && !before.elr().contains(now.leader());
-        return isUnclean ? new SchemaTopicImage(topicId, gapSeries, gaps + 1) : this;
+        return isUnclean ? new SchemaTopicImage(topicId, gapSeries, gaps + 1, reservedId) : this;
     }
 
     public SchemaTopicRecord toRecord() {
-        return new SchemaTopicRecord().topicId(topicId).gapSeries(gapSeries).gaps(gaps);
+        return new SchemaTopicRecord()
+                .topicId(topicId)
+                .gapSeries(gapSeries)
+                .gaps(gaps)
+                .reservedId(reservedId);
     }
 
     Stream<SchemaTopicRecord> records() {

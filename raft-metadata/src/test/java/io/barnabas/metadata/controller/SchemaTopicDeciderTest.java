@@ -144,6 +144,22 @@ class SchemaTopicDeciderTest {
     }
 
     @Test
+    void aLostOnlyReplicaCountsWithAndWithoutEligibleLeaders() {
+        image = Deciders.topic(image, NAME, 1, 1);
+        var topic = image.topics().byName(NAME);
+        var ours = image.apply(
+                SchemaTopicImage.UNUSED.toRecord().topicId(topic.id()).gapSeries(topic.id()));
+        for (var start : List.of(ours, Deciders.withElr(ours))) {
+            image = start;
+            image = image.apply(new Elections(image, deciders.effective, id -> false, -1)
+                    .expel(topic, partition(), partition().leader()));
+            image = image.apply(Elections.among(image, deciders.effective)
+                    .change(topic, partition(), partition().isr(), false));
+            assertEquals(10_000, skipSince(ours.schemaTopic()));
+        }
+    }
+
+    @Test
     void restoredMetadataSkipsAlthoughTheLostOneHadCountedAsFar() {
         ask(CREATE);
         var backup = image;
@@ -160,6 +176,14 @@ class SchemaTopicDeciderTest {
     void restoredMetadataFromBeforeTheTopicSkipsToo() {
         image = Deciders.topic(image, "orders", 1, 1);
         commit(HistoryDecider.abandon(image, new AbandonHistoryRequest().minLeaderEpoch(100_000)));
+        ask(CREATE);
+        assertEquals(100_000, image.schemaTopic().idsToSkip(null, 0));
+    }
+
+    @Test
+    void newMetadataWithoutTopicsSkipsToo() {
+        commit(HistoryDecider.abandon(
+                image, new AbandonHistoryRequest().minLeaderEpoch(100_000).minProducerId(1_000_000_000)));
         ask(CREATE);
         assertEquals(100_000, image.schemaTopic().idsToSkip(null, 0));
     }

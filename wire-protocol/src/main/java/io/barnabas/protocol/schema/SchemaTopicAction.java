@@ -6,5 +6,7 @@ public enum SchemaTopicAction {
     /** Creates the topic for the built-in registry, unless it exists. Only brokers ask for this. */
     CREATE,
     TAKE_OVER,
-    RELEASE
+    RELEASE,
+    /** Makes all later gaps end above an id, even if the topic loses it. Only brokers ask for this. */
+    RESERVE
 }

@@ -47,7 +47,10 @@ public final class MissingReplicas {
                     continue;
                 }
                 if (log.isEmpty()) {
-                    found.lacksTrustedRecords |= isTrusted(partition, brokerId);
+                    // The registry skips its lost ids only after an unclean election, also of the only replica.
+                    boolean needsElection = partition.replicas().size() > 1
+                            || image.schemaTopic().protects(topic.name());
+                    found.lacksTrustedRecords |= needsElection && isTrusted(partition, brokerId);
                     found.missing.add(name);
                 } else if (log.get().directory().id().isPresent() && isOffline(partition.directoryOf(brokerId), logs)) {
                     found.elsewhere.add(name);
@@ -58,10 +61,9 @@ public final class MissingReplicas {
     }
 
     private static boolean isTrusted(PartitionImage partition, int brokerId) {
-        return partition.replicas().size() > 1
-                && (partition.isr().contains(brokerId)
-                        || partition.elr().contains(brokerId)
-                        || partition.lastKnownElr().contains(brokerId));
+        return partition.isr().contains(brokerId)
+                || partition.elr().contains(brokerId)
+                || partition.lastKnownElr().contains(brokerId);
     }
 
     /**

@@ -29,6 +29,7 @@ public final class SchemaTopicHandler extends ControllerCallHandler<SchemaTopicR
             return AclOperation.DESCRIBE;
         }
         return request.action() == EnumCodes.encode(SchemaTopicAction.CREATE)
+                        || request.action() == EnumCodes.encode(SchemaTopicAction.RESERVE)
                 ? AclOperation.CLUSTER_ACTION
                 : AclOperation.ALTER_CONFIGS;
     }

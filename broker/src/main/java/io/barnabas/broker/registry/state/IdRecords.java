@@ -27,14 +27,19 @@ public final class IdRecords {
         return new GapMarker(value.text(SERIES, null), value.integer(GAPS, 0));
     }
 
+    /** The highest id of those contexts that have not passed a limit. */
+    public static int highestUpTo(RegistryImage image, int limit) {
+        return image.highestIds.values().stream().filter(id -> id <= limit).reduce(0, Math::max);
+    }
+
     /** Leaves out at least so many ids in every context, also in those that only the lost records knew. */
-    public static List<RegistryRecord> skip(RegistryImage image, long count, GapMarker marker) {
+    public static List<RegistryRecord> skip(RegistryImage image, int reservedId, long count, GapMarker marker) {
         var records = new ArrayList<RegistryRecord>();
         for (var context : image.highestIds.keySet()) {
             records.add(highestIdKey(context).record(mark(image.highestId(context) + count), 0));
         }
         // The marker is last, so that a skip that was cut short is repeated.
-        var floor = mark(image.storedId(RegistryKey.ID_FLOOR) + count);
+        var floor = mark(Math.max(image.storedId(RegistryKey.ID_FLOOR), reservedId) + count);
         records.add(
                 RegistryKey.ID_FLOOR.record(floor.with(SERIES, marker.series()).with(GAPS, marker.gaps()), 0));
         return records;

@@ -39,7 +39,7 @@ final class DecisionBatch {
                 }
                 batch.add(List.of(record));
             }
-            var skip = IdRecords.skip(image, count, due);
+            var skip = IdRecords.skip(image, ownership.reservedId(), count, due);
             if (batch.isEmpty() || batch.hasRoomFor(skip)) {
                 batch.add(skip);
             }

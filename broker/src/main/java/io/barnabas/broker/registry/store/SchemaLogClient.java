@@ -84,6 +84,16 @@ public final class SchemaLogClient {
         });
     }
 
+    CompletionStage<Void> reserve(int id) {
+        var request = new SchemaTopicRequest()
+                .action(EnumCodes.encode(SchemaTopicAction.RESERVE))
+                .highestId(id);
+        return controller.ask(request).thenAccept(answer -> {
+            SchemaTopicResponse response = answer.response();
+            requireSuccess(response.errorCode(), response.errorMessage());
+        });
+    }
+
     private static void requireSuccess(short code, String message) {
         var error = ErrorCode.of(code);
         if (error != ErrorCode.NONE) {

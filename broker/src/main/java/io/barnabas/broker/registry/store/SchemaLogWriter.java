@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.registry.log.AppendSchemaLogHandler;
+import io.barnabas.broker.registry.state.IdRecords;
 import io.barnabas.broker.registry.store.RegistryStoreException.Reason;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.storage.runtime.Clock;
 
 /**
@@ -80,11 +82,14 @@ final class SchemaLogWriter {
             createTopic(writes);
         } else {
             var skip = DecisionBatch.ofSkippedIds(current, clock.nowMs());
-            if (skip.isEmpty()) {
-                append(current, batch, writes, () -> writes.forEach(PendingWrite::answer));
-            } else {
+            int highestId = IdRecords.highestUpTo(batch.after().image(), SchemaTopic.MAX_RESERVED_ID);
+            if (!skip.isEmpty()) {
                 writes.forEach(write -> write.markNotStored("The leader of _schemas has not answered in time."));
                 append(current, skip, writes, () -> {});
+            } else if (!current.leader().ownership().covers(highestId)) {
+                reserve(highestId, writes);
+            } else {
+                append(current, batch, writes, () -> writes.forEach(PendingWrite::answer));
             }
         }
     }
@@ -150,6 +155,13 @@ final class SchemaLogWriter {
                                 Reason.FAILED, "The topic _schemas cannot be created. " + failure.getMessage()));
             }
         });
+    }
+
+    /** The metadata must know of a high id before a client does, because the topic may lose it. */
+    private void reserve(int id, List<PendingWrite<?>> writes) {
+        writes.forEach(write -> write.markNotStored("The active controller has not reserved the ids in time."));
+        loop.after(
+                client.reserve(id), (done, failure) -> loop.schedule(failure == null ? 0 : RETRY_MS, this::nextRound));
     }
 
     private void append(CurrentLog current, DecisionBatch batch, List<PendingWrite<?>> writes, Runnable onCommit) {

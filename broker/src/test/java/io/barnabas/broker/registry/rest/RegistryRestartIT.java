@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -72,6 +73,20 @@ class RegistryRestartIT {
             assertEquals(before, send(broker, "GET", "/schemas", "").get().body());
             assertEquals(404, send(broker, "GET", "/schemas/ids/10", "").get().statusCode());
             assertEquals(11, register(broker, 10).get());
+        }
+    }
+
+    @Test
+    void theIdsOfAFolderThatVanishedAfterACleanStopAreNotUsedAgain(@TempDir Path dir, @TempDir Path elsewhere)
+            throws Exception {
+        try (var broker = TestBroker.start(dir, KEYS)) {
+            assertEquals(1, register(broker, 1).get());
+        }
+        try (var found = Files.find(dir, 3, (path, attributes) -> path.endsWith("_schemas-0"))) {
+            Files.move(found.toList().get(0), elsewhere.resolve("lost"));
+        }
+        try (var broker = TestBroker.start(dir, KEYS)) {
+            assertEquals(10_001, register(broker, 2).get());
         }
     }
 }

@@ -143,8 +143,8 @@ class RegistryImageTest {
     @Test
     void skippedIdsHoldInContextsThatNobodyKnows() {
         append(KEY, "{'id':5,'schema':'x'}");
-        log.addAll(IdRecords.skip(image(), 10_000, new IdRecords.GapMarker("s", 1)));
-        log.addAll(IdRecords.skip(image(), 10_000, new IdRecords.GapMarker("s", 2)));
+        log.addAll(IdRecords.skip(image(), 0, 10_000, new IdRecords.GapMarker("s", 1)));
+        log.addAll(IdRecords.skip(image(), 0, 10_000, new IdRecords.GapMarker("s", 2)));
         assertEquals(20_005, compacted().highestId("."));
         assertEquals(20_000, compacted().highestId(".lost"));
         assertEquals(new IdRecords.GapMarker("s", 2), IdRecords.markerIn(compacted()));

@@ -652,6 +652,8 @@ class EnforcedAclsIT {
                 AclOperation.DESCRIBE,
                 SchemaTopicAction.CREATE,
                 AclOperation.CLUSTER_ACTION,
+                SchemaTopicAction.RESERVE,
+                AclOperation.CLUSTER_ACTION,
                 SchemaTopicAction.TAKE_OVER,
                 AclOperation.ALTER_CONFIGS,
                 SchemaTopicAction.RELEASE,

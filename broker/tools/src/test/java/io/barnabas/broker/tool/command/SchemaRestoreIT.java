@@ -96,6 +96,23 @@ class SchemaRestoreIT extends OnOneStore {
     }
 
     @Test
+    void aRestoreOfAnEarlierBackupSkipsTheIdsThatWereImportedLater() throws Exception {
+        var old = withRegistry("old");
+        var url = old.node().registry();
+        known.register(url, "Saved");
+        var early = old.backUp();
+        KnownSchemas.succeed("PUT", url + "/mode/high", Map.of("mode", "IMPORT"));
+        KnownSchemas.succeed("POST", url + "/subjects/high/versions", Map.of("schema", "\"int\"", "id", 1_000_000));
+        known.register(url, "Lost");
+        old.backUp();
+        stop(old);
+
+        var fresh = withRegistry("new");
+        fresh.node().done("restore --yes --backup " + early);
+        assertSkips(fresh, "Next");
+    }
+
+    @Test
     void aRunningClusterSetsItsSchemasBack() throws Exception {
         var cluster = withRegistry("one");
         var node = cluster.node();
