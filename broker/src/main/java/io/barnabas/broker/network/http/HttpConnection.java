@@ -15,7 +15,6 @@ import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.http.HttpRoute;
 import io.barnabas.broker.network.http.HttpSeats.Phase;
 import io.barnabas.broker.pool.AddressGroups;
-import io.barnabas.broker.request.PrincipalSemaphore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,14 +31,11 @@ import io.netty.handler.ssl.SslHandler;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a close.
 final class HttpConnection extends ChannelInboundHandlerAdapter {
-    /** A request is kept as bytes, as text and as parts. */
-    private static final int HEAP_PER_BYTE = 3;
-
     private final SocketChannel channel;
     private final InetSocketAddress from;
     private final HttpService service;
     private final HttpSeats.Seat seat;
-    private final PrincipalSemaphore requestMemory;
+    private final HttpRequestMemory requestMemory;
 
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     /** The step that consumes the input; null while the connection waits for something else. */
@@ -61,7 +57,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         Runnable releaseMemory = () -> {};
     }
 
-    HttpConnection(SocketChannel channel, HttpService service, HttpSeats.Seat seat, PrincipalSemaphore requestMemory) {
+    HttpConnection(SocketChannel channel, HttpService service, HttpSeats.Seat seat, HttpRequestMemory requestMemory) {
         this.channel = channel;
         this.service = service;
         this.seat = seat;
@@ -127,7 +123,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         var head = request.reader.readHead(
                 input, from, tls().map(handler -> handler.engine().getSession()));
-        seat.hold((long) HEAP_PER_BYTE * request.reader.headBytes() + input.capacity());
+        seat.hold((long) HttpRequestMemory.HEAP_PER_BYTE * request.reader.headBytes() + input.capacity());
         head.ifPresent(call -> {
             reading = null;
             request.isHead = call.isHead();
@@ -148,10 +144,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         long bodyBytes = announced == HttpRequestReader.UNKNOWN_LENGTH ? admitted.maxBodyBytes() : announced;
-        long bytes = service.limits().reservation(HEAP_PER_BYTE * (request.reader.headBytes() + bodyBytes));
-        // Reads have a share of their own, so that they never wait behind the same principal's slow writes.
-        var owner = (admitted.call().isRead() ? "reads of " : "writes of ") + seat.holder();
-        await(admitted.call(), reserve(owner, bytes), granted -> {
+        var memory = requestMemory.reserve(seat.holder(), admitted.call(), request.reader.headBytes() + bodyBytes);
+request.releaseMemory = memory.release();
+await(admitted.call(), memory.granted(), granted -> {
             seat.hold(0);
             if (bodyBytes == 0) {
                 compute(admitted);
@@ -159,19 +154,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 beginBody(admitted);
             }
         });
-    }
-
-    private CompletionStage<Void> reserve(String owner, long bytes) {
-        if (bytes == 0) {
-            return CompletableFuture.completedFuture(null);
-        }
-        var granted = requestMemory.acquire(owner, bytes);
-        request.releaseMemory = () -> {
-            if (!granted.cancel(false)) {
-                requestMemory.release(owner, bytes);
-            }
-        };
-        return granted;
     }
 
     private void beginBody(AdmittedCall admitted) {

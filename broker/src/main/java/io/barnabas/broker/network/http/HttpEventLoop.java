@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.http.FairThreads;
-import io.barnabas.broker.request.PrincipalSemaphore;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -30,16 +29,16 @@ final class HttpEventLoop {
     private static final int CLOSE_S = 5;
 
     private final HttpService service;
-    private final PrincipalSemaphore requestMemory;
+    private final HttpRequestMemory requestMemory;
     private final EventLoop loop;
     /** Separate, so that the requests of connected clients do not wait behind a crowd of new ones. */
     private final FairThreads handshakes;
 
-    HttpEventLoop(HttpService service, HttpSeats seats) {
+    HttpEventLoop(HttpService service, HttpSeats seats, HttpRequestMemory requestMemory) {
         this.service = service;
         handshakes = new FairThreads(
                 service.name() + "-tls", Math.max(1, Runtime.getRuntime().availableProcessors() / 4));
-        requestMemory = new PrincipalSemaphore(service.limits()::requestBytes);
+        this.requestMemory = requestMemory;
         var threads = new DefaultThreadFactory(service.name() + "-io", true);
         loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()).next();
         loop.scheduleWithFixedDelay(seats::expire, 1, 1, TimeUnit.SECONDS);

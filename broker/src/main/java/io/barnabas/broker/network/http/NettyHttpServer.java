@@ -29,6 +29,7 @@ public final class NettyHttpServer implements AutoCloseable {
 
     private final HttpService service;
     private final HttpSeats seats;
+private final HttpRequestMemory requestMemory;
     private final Map<ServerSocketChannel, Thread> acceptors = new LinkedHashMap<>();
     /** Null before the first connection. */
     private HttpEventLoop loop;
@@ -36,7 +37,13 @@ public final class NettyHttpServer implements AutoCloseable {
     public NettyHttpServer(HttpService service, LongSupplier nanoTime) {
         this.service = service;
         seats = new HttpSeats(service.limits(), nanoTime);
-    }
+requestMemory = new HttpRequestMemory(service.limits());
+}
+
+/** For requests that reach the routes in another way. */
+public HttpRequestMemory requestMemory() {
+return requestMemory;
+}
 
     /**
      * Opens a port, serves it, and returns its number.
@@ -101,7 +108,7 @@ public final class NettyHttpServer implements AutoCloseable {
 
     private synchronized HttpEventLoop loop() {
         if (loop == null) {
-            loop = new HttpEventLoop(service, seats);
+            loop = new HttpEventLoop(service, seats, requestMemory);
         }
         return loop;
     }
