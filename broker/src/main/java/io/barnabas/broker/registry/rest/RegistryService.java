@@ -1,5 +1,6 @@
 package io.barnabas.broker.registry.rest;
 
+import io.barnabas.broker.request.PrincipalSemaphore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,11 +32,12 @@ import io.barnabas.protocol.heap.HeapShare;
  * RegistryException} if the request is refused or the store is at fault. The functions may be called several times.
  */
 public final class RegistryService {
-    /** A write starts again only after another has succeeded, so this takes a subject that never comes to rest. */
+    /** So long, a write may start again, after others have overtaken it or have filled the queue. */
     private static final long MAX_WRITE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final ParsedSchemaCache cache = new ParsedSchemaCache(HeapShare.PARSED_SCHEMAS.bytes());
-    private final RegistryStore store;
+    private final PrincipalSemaphore writeQueue = WriteReservation.newQueue();
+private final RegistryStore store;
     private final StateRoom memory;
     private final LongSupplier nanoClock;
 
@@ -99,44 +101,58 @@ public final class RegistryService {
 
     /** Completes when the decision is committed. {@link RequestWork} explains why it may be made twice. */
     public <T> CompletionStage<T> change(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
-        return withCodes(attempt(caller, decide, newWork(), nanoClock.getAsLong()));
-    }
+        var change = new OpenChange<>(caller, decide);
+return withCodes(change.attempt()).whenComplete((answer, failure) -> change.reservation.release());
+}
 
-    private <T> CompletionStage<T> attempt(
-            RegistryCaller caller,
-            Function<RegistryView, RegistryDecision<T>> decide,
-            RequestWork work,
-            long startNanos) {
-        Function<RegistryImage, RegistryDecision<T>> decideAgain =
-                image -> decide.apply(view(caller, image, work.recall(), work));
-        return store.current()
-                .thenComposeAsync(
-                        image -> caller.withPermissions(
-                                        caller.slowThreads(),
-                                        permissions ->
-                                                decide.apply(view(caller, image, work.prepare(permissions), work)))
-                                .thenCompose(prepared -> commit(image, prepared, decideAgain)),
-                        caller.slowThreads())
-                .exceptionallyCompose(failure -> {
-                    if (!(CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult)) {
-                        return CompletableFuture.failedStage(failure);
-                    }
-                    if (nanoClock.getAsLong() - startNanos > MAX_WRITE_NANOS) {
-                        throw RegistryError.TIMEOUT.exception(
-                                "Others kept changing the subject during the checks. Nothing was stored; try again.");
-                    }
-                    return attempt(caller, decide, work, startNanos);
-                });
-    }
+/** The attempts of one change. One thread at a time. */
+private final class OpenChange<T> {
+private final RegistryCaller caller;
+private final Function<RegistryView, RegistryDecision<T>> decide;
+private final WriteReservation reservation;
+private final long startNanos = nanoClock.getAsLong();
+private RequestWork work = newWork();
 
-    private <T> CompletionStage<T> commit(
-            RegistryImage seen,
-            RegistryDecision<T> prepared,
-            Function<RegistryImage, RegistryDecision<T>> decideAgain) {
-        return prepared.records().isEmpty()
-                ? CompletableFuture.completedStage(prepared.answer())
-                : store.write(image -> image.equals(seen) ? prepared : decideAgain.apply(image));
-    }
+OpenChange(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
+this.caller = caller;
+this.decide = decide;
+reservation = new WriteReservation(writeQueue, caller.principal());
+}
+
+CompletionStage<T> attempt() {
+return store.current().thenComposeAsync(
+image -> caller.withPermissions(caller.slowThreads(), permissions -> decide(image, work.prepare(permissions)))
+.thenCompose(prepared -> commit(image, prepared)),
+caller.slowThreads());
+}
+
+private RegistryDecision<T> decide(RegistryImage image, RegistryPermissions permissions) {
+return decide.apply(view(caller, image, permissions, work));
+}
+
+private CompletionStage<T> commit(RegistryImage seen, RegistryDecision<T> prepared) {
+if (prepared.records().isEmpty()) {
+return CompletableFuture.completedStage(prepared.answer());
+}
+var room = reservation.cover(prepared.records());
+if (!room.isDone()) {
+// Only the request is counted during the wait, so the decision and its results are dropped.
+work = newWork();
+return room.thenComposeAsync(granted -> retry("Too many of your changes wait."), caller.quickThreads());
+}
+return store.write(image -> image.equals(seen) ? prepared : decide(image, work.recall()))
+.exceptionallyCompose(failure -> CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult
+? retry("Others kept changing the subject during the checks.")
+: CompletableFuture.failedStage(failure));
+}
+
+private CompletionStage<T> retry(String reason) {
+if (nanoClock.getAsLong() - startNanos > MAX_WRITE_NANOS) {
+throw RegistryError.TIMEOUT.exception(reason + " Nothing was stored; try again.");
+}
+return attempt();
+}
+}
 
     private <T> CompletionStage<T> ask(
             RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {

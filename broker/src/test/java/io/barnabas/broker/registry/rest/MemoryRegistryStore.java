@@ -30,7 +30,12 @@ final class MemoryRegistryStore implements RegistryStore {
     /** One runs between the two decisions of each write. */
     final ArrayDeque<Runnable> races = new ArrayDeque<>();
 
-    void append(List<RegistryRecord> records) {
+    /** Writes wait for this. */
+CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
+
+int writes;
+
+void append(List<RegistryRecord> records) {
         log.addAll(records);
         committed = committed.applyAll(records);
     }
@@ -58,7 +63,8 @@ final class MemoryRegistryStore implements RegistryStore {
     @Override
     public <T> CompletionStage<T> write(Function<RegistryImage, RegistryDecision<T>> decide) {
         Optional.ofNullable(races.poll()).ifPresent(Runnable::run);
-        return unless(writeFault).thenApply(decide).thenApply(decision -> {
+        writes++;
+return resumed.thenCompose(ready -> unless(writeFault)).thenApply(decide).thenApply(decision -> {
             append(decision.records());
             return decision.answer();
         });

@@ -1,5 +1,6 @@
 package io.barnabas.broker.registry.rest;
 
+import java.util.concurrent.CompletableFuture;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -96,6 +97,10 @@ final class TestRegistry {
 
     /** Sends {@code METHOD target [body]}. A placeholder as the body is short for a body with that schema. */
     HttpReply send(String request) {
+return begin(request).join();
+}
+
+CompletableFuture<HttpReply> begin(String request) {
         var parts = request.strip().split(" ", 3);
         var body = parts.length < 3 ? "" : parts[2];
         var call = new HttpCall(
@@ -109,8 +114,7 @@ final class TestRegistry {
         return match.route()
                 .handler()
                 .answer(match.call(), null)
-                .toCompletableFuture()
-                .join();
+                .toCompletableFuture();
     }
 
     String text(String request) {
