@@ -20,4 +20,9 @@ public interface RegistryPermissions {
     boolean allowsOnTopic(AclOperation operation, String topic, boolean audited);
 
     boolean allowsOnCluster(AclOperation operation, boolean audited);
+
+/** Whether something was refused only because an authorizer plugin has not been asked. The code is then repeated. */
+default boolean hasPending() {
+return false;
+}
 }
