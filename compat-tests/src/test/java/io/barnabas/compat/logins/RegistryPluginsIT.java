@@ -1,9 +1,5 @@
 package io.barnabas.compat.logins;
 
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.broker.testing.RawClient;
-import io.barnabas.protocol.message.SchemaRegistryCallRequest;
-import io.barnabas.protocol.message.SchemaRegistryCallResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,10 +9,14 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.compat.plugins.SamplePlugins;
 import io.barnabas.compat.plugins.sample.ClientIdAuthorizer;
 import io.barnabas.compat.plugins.sample.TeamBuilder;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.SchemaRegistryCallRequest;
+import io.barnabas.protocol.message.SchemaRegistryCallResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,31 +65,35 @@ class RegistryPluginsIT {
     }
 
     @Test
-void itAlsoDecidesCallsOverKafka() throws Exception {
-try (var broker = start(Map.of(
-"authorizer.class.name", ClientIdAuthorizer.class.getName(), "sample.confined", "confined"));
-var client = new RawClient(broker.port())) {
-assertEquals(200, register(broker, "ann", "salaries-value"));
-assertEquals(403, call(client, "GET", "/schemas/ids/1").status());
-assertEquals(403, call(client, "DELETE", "/subjects/salaries-value").status());
-assertEquals(403, call(client, "DELETE", "/config").status());
-assertEquals(503, call(client, "GET", "/subjects/bug-value/versions").status());
+    void itAlsoDecidesCallsOverKafka() throws Exception {
+        try (var broker = start(Map.of(
+                        "authorizer.class.name", ClientIdAuthorizer.class.getName(), "sample.confined", "confined"));
+                var client = new RawClient(broker.port())) {
+            assertEquals(200, register(broker, "ann", "salaries-value"));
+            assertEquals(403, call(client, "GET", "/schemas/ids/1").status());
+            assertEquals(403, call(client, "DELETE", "/subjects/salaries-value").status());
+            assertEquals(403, call(client, "DELETE", "/config").status());
+            assertEquals(
+                    503, call(client, "GET", "/subjects/bug-value/versions").status());
 
-assertEquals(200, register(broker, "ann", "public-news-value"));
-assertEquals(200, call(client, "GET", "/schemas/ids/1").status());
-assertEquals("[\"public-news-value\"]", new String(call(client, "GET", "/subjects").body(), UTF_8));
-assertEquals(200, call(client, "DELETE", "/subjects/public-news-value").status());
-}
-}
+            assertEquals(200, register(broker, "ann", "public-news-value"));
+            assertEquals(200, call(client, "GET", "/schemas/ids/1").status());
+            assertEquals(
+                    "[\"public-news-value\"]",
+                    new String(call(client, "GET", "/subjects").body(), UTF_8));
+            assertEquals(
+                    200, call(client, "DELETE", "/subjects/public-news-value").status());
+        }
+    }
 
-private static SchemaRegistryCallResponse call(RawClient client, String method, String target) throws Exception {
-var request = new SchemaRegistryCallRequest().method(method).target(target);
-client.sendFrame(RawClient.frame(request, 0, 1, "confined"));
-return client.receive(ApiKey.SCHEMA_REGISTRY_CALL, 0, 1, SchemaRegistryCallResponse.class);
-}
+    private static SchemaRegistryCallResponse call(RawClient client, String method, String target) throws Exception {
+        var request = new SchemaRegistryCallRequest().method(method).target(target);
+        client.sendFrame(RawClient.frame(request, 0, 1, "confined"));
+        return client.receive(ApiKey.SCHEMA_REGISTRY_CALL, 0, 1, SchemaRegistryCallResponse.class);
+    }
 
-@Test
-void aclsSeeThePrincipalOfTheBuilder() throws Exception {
+    @Test
+    void aclsSeeThePrincipalOfTheBuilder() throws Exception {
         try (var broker = start(
                 Map.of(
                         "principal.builder.class", TeamBuilder.class.getName(),

@@ -20,6 +20,7 @@ import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import io.barnabas.protocol.pacing.LogRateLimit;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,10 @@ public final class AutoTopics {
      * @return completes when the topic has been created or refused; never fails
      */
     public CompletionStage<Void> createForClient(RequestContext client, String topic) {
-        if (!config.autoCreateTopics()) {
+        // The built-in registry would take such a topic for that of another one, and become read-only.
+        boolean isOfRegistry = topic.equals(SchemaTopic.NAME)
+                && !config.schemaRegistryListeners().isEmpty();
+        if (!config.autoCreateTopics() || isOfRegistry) {
             return CompletableFuture.completedFuture(null);
         }
         var internal = InternalTopic.named(topic);

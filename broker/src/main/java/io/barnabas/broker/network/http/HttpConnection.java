@@ -145,8 +145,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         long bodyBytes = announced == HttpRequestReader.UNKNOWN_LENGTH ? admitted.maxBodyBytes() : announced;
         var memory = requestMemory.reserve(seat.holder(), admitted.call(), request.reader.headBytes() + bodyBytes);
-request.releaseMemory = memory.release();
-await(admitted.call(), memory.granted(), granted -> {
+        request.releaseMemory = memory.release();
+        await(admitted.call(), memory.granted(), granted -> {
             seat.hold(0);
             if (bodyBytes == 0) {
                 compute(admitted);

@@ -29,7 +29,7 @@ public final class NettyHttpServer implements AutoCloseable {
 
     private final HttpService service;
     private final HttpSeats seats;
-private final HttpRequestMemory requestMemory;
+    private final HttpRequestMemory requestMemory;
     private final Map<ServerSocketChannel, Thread> acceptors = new LinkedHashMap<>();
     /** Null before the first connection. */
     private HttpEventLoop loop;
@@ -37,13 +37,13 @@ private final HttpRequestMemory requestMemory;
     public NettyHttpServer(HttpService service, LongSupplier nanoTime) {
         this.service = service;
         seats = new HttpSeats(service.limits(), nanoTime);
-requestMemory = new HttpRequestMemory(service.limits());
-}
+        requestMemory = new HttpRequestMemory(service.limits());
+    }
 
-/** For requests that reach the routes in another way. */
-public HttpRequestMemory requestMemory() {
-return requestMemory;
-}
+    /** For requests that reach the routes in another way. */
+    public HttpRequestMemory requestMemory() {
+        return requestMemory;
+    }
 
     /**
      * Opens a port, serves it, and returns its number.

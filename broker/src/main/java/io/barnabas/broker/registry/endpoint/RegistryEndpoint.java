@@ -113,25 +113,29 @@ public final class RegistryEndpoint implements AutoCloseable {
         return CompletableFuture.completedFuture(call)
                 .thenApply(routes::match)
                 .thenCompose(match -> answerInShare(match, user))
-.exceptionally(failure -> routes.failure(call, failure));
-}
+                .exceptionally(failure -> routes.failure(call, failure));
+    }
 
-/** A Kafka listener stops counting a request when its client leaves, so one that still waits then is dropped. */
-private CompletionStage<HttpReply> answerInShare(HttpRoutes.Match match, HttpUser user) {
-var call = match.call();
-long bodyBytes = call.body().remaining();
-if (bodyBytes > match.route().maxBodyBytes()) {
-throw new HttpRefusal(routes.tooLarge(match.route().maxBodyBytes()));
-}
-var memory = server.requestMemory().reserve(RegistryThreads.holderOf(user.context()), call, call.uri().toString().length() + bodyBytes);
-var granted = memory.granted();
-var connection = user.context().connection();
-Runnable drop = () -> granted.completeExceptionally(new HttpRefusal(error(429, "The client has left.")));
-// A connection has one call at a time, so this task replaces that of a call which has ended.
-connection.thread().execute(() -> connection.whenClosed(this, drop));
-return granted.thenComposeAsync(ready -> answer(match, user), user.quickThreads())
-.whenComplete((reply, failure) -> memory.release().run());
-}
+    /** A Kafka listener stops counting a request when its client leaves, so one that still waits then is dropped. */
+    private CompletionStage<HttpReply> answerInShare(HttpRoutes.Match match, HttpUser user) {
+        var call = match.call();
+        long bodyBytes = call.body().remaining();
+        if (bodyBytes > match.route().maxBodyBytes()) {
+            throw new HttpRefusal(routes.tooLarge(match.route().maxBodyBytes()));
+        }
+        var memory = server.requestMemory()
+                .reserve(
+                        RegistryThreads.holderOf(user.context()),
+                        call,
+                        call.uri().toString().length() + bodyBytes);
+        var granted = memory.granted();
+        var connection = user.context().connection();
+        Runnable drop = () -> granted.completeExceptionally(new HttpRefusal(error(429, "The client has left.")));
+        // A connection has one call at a time, so this task replaces that of a call which has ended.
+        connection.thread().execute(() -> connection.whenClosed(this, drop));
+        return granted.thenComposeAsync(ready -> answer(match, user), user.quickThreads())
+                .whenComplete((reply, failure) -> memory.release().run());
+    }
 
     @SuppressWarnings("unchecked") // The route's authentication tells the type of its user.
     private CompletionStage<HttpReply> answer(HttpRoutes.Match match, HttpUser user) {

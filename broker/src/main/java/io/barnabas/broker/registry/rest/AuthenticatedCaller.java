@@ -27,12 +27,12 @@ record AuthenticatedCaller(RequestContext context, Executor quickThreads, Execut
         @Override
         public boolean allowsOnCluster(AclOperation operation, boolean audited) {
             return audited ? context.allowsOnCluster(operation) : context.allowsOnClusterQuietly(operation);
-}
+        }
 
-@Override
-public boolean hasPending() {
-return context.hasPendingActions();
-}
+        @Override
+        public boolean hasPending() {
+            return context.hasPendingActions();
+        }
     }
 
     @Override

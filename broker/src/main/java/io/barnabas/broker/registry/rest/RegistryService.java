@@ -1,6 +1,5 @@
 package io.barnabas.broker.registry.rest;
 
-import io.barnabas.broker.request.PrincipalSemaphore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -25,6 +24,7 @@ import io.barnabas.broker.registry.state.SchemaContent;
 import io.barnabas.broker.registry.state.StoredVersion;
 import io.barnabas.broker.registry.store.RegistryStore;
 import io.barnabas.broker.registry.store.RegistryStoreException;
+import io.barnabas.broker.request.PrincipalSemaphore;
 import io.barnabas.protocol.heap.HeapShare;
 
 /**
@@ -37,7 +37,7 @@ public final class RegistryService {
 
     private final ParsedSchemaCache cache = new ParsedSchemaCache(HeapShare.PARSED_SCHEMAS.bytes());
     private final PrincipalSemaphore writeQueue = WriteReservation.newQueue();
-private final RegistryStore store;
+    private final RegistryStore store;
     private final StateRoom memory;
     private final LongSupplier nanoClock;
 
@@ -102,57 +102,61 @@ private final RegistryStore store;
     /** Completes when the decision is committed. {@link RequestWork} explains why it may be made twice. */
     public <T> CompletionStage<T> change(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
         var change = new OpenChange<>(caller, decide);
-return withCodes(change.attempt()).whenComplete((answer, failure) -> change.reservation.release());
-}
+        return withCodes(change.attempt()).whenComplete((answer, failure) -> change.reservation.release());
+    }
 
-/** The attempts of one change. One thread at a time. */
-private final class OpenChange<T> {
-private final RegistryCaller caller;
-private final Function<RegistryView, RegistryDecision<T>> decide;
-private final WriteReservation reservation;
-private final long startNanos = nanoClock.getAsLong();
-private RequestWork work = newWork();
+    /** The attempts of one change. One thread at a time. */
+    private final class OpenChange<T> {
+        private final RegistryCaller caller;
+        private final Function<RegistryView, RegistryDecision<T>> decide;
+        private final WriteReservation reservation;
+        private final long startNanos = nanoClock.getAsLong();
+        private RequestWork work = newWork();
 
-OpenChange(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
-this.caller = caller;
-this.decide = decide;
-reservation = new WriteReservation(writeQueue, caller.principal());
-}
+        OpenChange(RegistryCaller caller, Function<RegistryView, RegistryDecision<T>> decide) {
+            this.caller = caller;
+            this.decide = decide;
+            reservation = new WriteReservation(writeQueue, caller.principal());
+        }
 
-CompletionStage<T> attempt() {
-return store.current().thenComposeAsync(
-image -> caller.withPermissions(caller.slowThreads(), permissions -> decide(image, work.prepare(permissions)))
-.thenCompose(prepared -> commit(image, prepared)),
-caller.slowThreads());
-}
+        CompletionStage<T> attempt() {
+            return store.current()
+                    .thenComposeAsync(
+                            image -> caller.withPermissions(
+                                            caller.slowThreads(),
+                                            permissions -> decide(image, work.prepare(permissions)))
+                                    .thenCompose(prepared -> commit(image, prepared)),
+                            caller.slowThreads());
+        }
 
-private RegistryDecision<T> decide(RegistryImage image, RegistryPermissions permissions) {
-return decide.apply(view(caller, image, permissions, work));
-}
+        private RegistryDecision<T> decide(RegistryImage image, RegistryPermissions permissions) {
+            return decide.apply(view(caller, image, permissions, work));
+        }
 
-private CompletionStage<T> commit(RegistryImage seen, RegistryDecision<T> prepared) {
-if (prepared.records().isEmpty()) {
-return CompletableFuture.completedStage(prepared.answer());
-}
-var room = reservation.cover(prepared.records());
-if (!room.isDone()) {
-// Only the request is counted during the wait, so the decision and its results are dropped.
-work = newWork();
-return room.thenComposeAsync(granted -> retry("Too many of your changes wait."), caller.quickThreads());
-}
-return store.write(image -> image.equals(seen) ? prepared : decide(image, work.recall()))
-.exceptionallyCompose(failure -> CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult
-? retry("Others kept changing the subject during the checks.")
-: CompletableFuture.failedStage(failure));
-}
+        private CompletionStage<T> commit(RegistryImage seen, RegistryDecision<T> prepared) {
+            if (prepared.records().isEmpty()) {
+                return CompletableFuture.completedStage(prepared.answer());
+            }
+            var room = reservation.cover(prepared.records());
+            if (!room.isDone()) {
+                // Only the request is counted during the wait, so the decision and its results are dropped.
+                work = newWork();
+                return room.thenComposeAsync(granted -> retry("Too many of your changes wait."), caller.quickThreads());
+            }
+            return store.write(image -> image.equals(seen) ? prepared : decide(image, work.recall()))
+                    .exceptionallyCompose(
+                            failure -> CompletableFutures.unwrap(failure) instanceof RequestWork.MissingResult
+                                    ? retry("Others kept changing the subject during the checks.")
+                                    : CompletableFuture.failedStage(failure));
+        }
 
-private CompletionStage<T> retry(String reason) {
-if (nanoClock.getAsLong() - startNanos > MAX_WRITE_NANOS) {
-throw RegistryError.TIMEOUT.exception(reason + " Nothing was stored; try again.");
-}
-return attempt();
-}
-}
+        private CompletionStage<T> retry(String reason) {
+            if (nanoClock.getAsLong() - startNanos > MAX_WRITE_NANOS) {
+                throw RegistryError.TIMEOUT.exception(reason + " Nothing was stored; try again.");
+            }
+            return attempt();
+        }
+    }
 
     private <T> CompletionStage<T> ask(
             RegistryCaller caller, Executor threads, RegistryImage image, Function<RegistryView, T> query) {

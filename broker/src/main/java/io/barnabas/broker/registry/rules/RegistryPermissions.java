@@ -21,8 +21,8 @@ public interface RegistryPermissions {
 
     boolean allowsOnCluster(AclOperation operation, boolean audited);
 
-/** Whether something was refused only because an authorizer plugin has not been asked. The code is then repeated. */
-default boolean hasPending() {
-return false;
-}
+    /** Whether something was refused only because an authorizer plugin has not been asked. The code is then repeated. */
+    default boolean hasPending() {
+        return false;
+    }
 }

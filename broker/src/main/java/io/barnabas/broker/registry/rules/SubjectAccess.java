@@ -14,8 +14,8 @@ import io.barnabas.protocol.acl.AclOperation;
 
 /** Applies the ACLs of topics to subjects. A refusal names only what the caller has named itself. */
 record SubjectAccess(RegistryImage image, RegistryPermissions permissions) {
-/** A common schema has thousands of subjects, and one is enough. So a plugin is asked in batches that grow so fast. */
-private static final int BATCH_GROWTH = 16;
+    /** A common schema has thousands of subjects, and one is enough. So a plugin is asked in batches that grow so fast. */
+    private static final int BATCH_GROWTH = 16;
 
     /** Topics have no contexts, so a subject has the same ACLs in each. */
     private static String topicOf(QualifiedSubject subject) {
@@ -70,7 +70,7 @@ private static final int BATCH_GROWTH = 16;
         var seen = new HashSet<RegistryKey>();
         var hidden = new ArrayDeque<StoredVersion>();
         long batchEnd = 1;
-for (var next = versions; ; next = image.referrersOf(hidden.remove())) {
+        for (var next = versions; ; next = image.referrersOf(hidden.remove())) {
             for (var each = next.iterator(); each.hasNext(); ) {
                 var version = each.next();
                 if (shows(version.subject())) {
@@ -78,13 +78,13 @@ for (var next = versions; ; next = image.referrersOf(hidden.remove())) {
                 }
                 if (seen.add(version.key())) {
                     hidden.add(version);
-}
-if (seen.size() == batchEnd) {
-if (permissions.hasPending()) {
-return false;
-}
-batchEnd *= BATCH_GROWTH;
-}
+                }
+                if (seen.size() == batchEnd) {
+                    if (permissions.hasPending()) {
+                        return false;
+                    }
+                    batchEnd *= BATCH_GROWTH;
+                }
             }
             if (hidden.isEmpty()) {
                 return false;

@@ -1,11 +1,8 @@
 package io.barnabas.broker.registry.endpoint;
 
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.broker.http.HttpCall;
-import java.net.InetSocketAddress;
-import io.barnabas.broker.request.RequestContext;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,15 +20,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.http.HttpRoute;
 import io.barnabas.broker.network.http.HttpLimits;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -164,28 +164,28 @@ class RegistryEndpointTest {
     }
 
     @Test
-void callsOverKafkaUseTheSameShareAndEndWithTheirClient() throws IOException {
-var loopback = InetAddress.getLoopbackAddress();
-var call = new HttpCall(new InetSocketAddress(loopback, 0), "POST", URI.create("/check"), "HTTP/1.1", Map.of());
-var replies = new ArrayList<CompletableFuture<HttpReply>>();
-for (int i = 0; i < 1_000; i++) {
-var connection = new Connection(i, "PLAINTEXT", loopback, Runnable::run, Authorizer.ALLOW_ALL);
-var context = new RequestContext(connection, ApiKey.SCHEMA_REGISTRY_CALL, (short) 0, 0, "");
-replies.add(endpoint.answer(call, context).toCompletableFuture());
-connection.closed();
-}
-replies.removeIf(CompletableFuture::isDone);
-assertEquals(LIMITS.connections() * 3 / 4, replies.size());
+    void callsOverKafkaUseTheSameShareAndEndWithTheirClient() throws IOException {
+        var loopback = InetAddress.getLoopbackAddress();
+        var call = new HttpCall(new InetSocketAddress(loopback, 0), "POST", URI.create("/check"), "HTTP/1.1", Map.of());
+        var replies = new ArrayList<CompletableFuture<HttpReply>>();
+        for (int i = 0; i < 1_000; i++) {
+            var connection = new Connection(i, "PLAINTEXT", loopback, Runnable::run, Authorizer.ALLOW_ALL);
+            var context = new RequestContext(connection, ApiKey.SCHEMA_REGISTRY_CALL, (short) 0, 0, "");
+            replies.add(endpoint.answer(call, context).toCompletableFuture());
+            connection.closed();
+        }
+        replies.removeIf(CompletableFuture::isDone);
+        assertEquals(LIMITS.connections() * 3 / 4, replies.size());
 
-var ofSameUser = send("POST /check", "Host: a");
-checked.complete(HttpReply.text(200, ""));
-assertEquals(200, status(ofSameUser));
-replies.forEach(reply -> assertEquals(200, reply.join().status()));
-assertEquals(replies.size() + 1, checks.get());
-}
+        var ofSameUser = send("POST /check", "Host: a");
+        checked.complete(HttpReply.text(200, ""));
+        assertEquals(200, status(ofSameUser));
+        replies.forEach(reply -> assertEquals(200, reply.join().status()));
+        assertEquals(replies.size() + 1, checks.get());
+    }
 
-@Test
-void wrongCredentialsDoNotPassAsAnonymous() throws IOException {
+    @Test
+    void wrongCredentialsDoNotPassAsAnonymous() throws IOException {
         assertTrue(response(send("GET //who/", "Host: a")).endsWith("User:ANONYMOUS\n"));
         assertTrue(response(send("GET /who", as("bob"))).endsWith("User:bob\n"));
         assertEquals(401, status(send("GET /who", as("eve"))));

@@ -31,11 +31,11 @@ final class MemoryRegistryStore implements RegistryStore {
     final ArrayDeque<Runnable> races = new ArrayDeque<>();
 
     /** Writes wait for this. */
-CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
-int writes;
+    int writes;
 
-void append(List<RegistryRecord> records) {
+    void append(List<RegistryRecord> records) {
         log.addAll(records);
         committed = committed.applyAll(records);
     }
@@ -64,10 +64,12 @@ void append(List<RegistryRecord> records) {
     public <T> CompletionStage<T> write(Function<RegistryImage, RegistryDecision<T>> decide) {
         Optional.ofNullable(races.poll()).ifPresent(Runnable::run);
         writes++;
-return resumed.thenCompose(ready -> unless(writeFault)).thenApply(decide).thenApply(decision -> {
-            append(decision.records());
-            return decision.answer();
-        });
+        return resumed.thenCompose(ready -> unless(writeFault))
+                .thenApply(decide)
+                .thenApply(decision -> {
+                    append(decision.records());
+                    return decision.answer();
+                });
     }
 
     private CompletionStage<RegistryImage> unless(RegistryStoreException.Reason fault) {

@@ -1,19 +1,19 @@
 package io.barnabas.broker.registry.rest;
 
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.barnabas.broker.http.HttpReply;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.coordinator.StateOwners;
+import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.registry.store.RegistryRoom;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.StateBudget;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -77,26 +77,27 @@ class RegistryLimitsTest {
     }
 
     /** The requests are small, but each record repeats the subject's text. */
-@ParameterizedTest
-@CsvSource({"1, 60, 48", "300000, 6, 3"})
-void aUserHasOnlyItsShareOfTheWritesThatWait(int chars, int requests, int share) {
-registry.define("TEXT", "{'type':'int','a':'" + "x".repeat(chars) + "'}");
-IntStream.range(0, requests).forEach(i -> registry.stored("a", i + 1, 1, "'schema':$TEXT"));
-registry.store.resumed = new CompletableFuture<>();
-registry.as("ann", "DELETE:a", "WRITE:a");
-var replies = new ArrayList<CompletableFuture<HttpReply>>();
-IntStream.rangeClosed(1, requests).forEach(i -> replies.add(registry.begin("DELETE /subjects/a/versions/" + i)));
-assertEquals(share, registry.store.writes);
-registry.expect("POST /subjects/a/versions $TEXT -> {'id':1}");
+    @ParameterizedTest
+    @CsvSource({"1, 60, 48", "300000, 6, 3"})
+    void aUserHasOnlyItsShareOfTheWritesThatWait(int chars, int requests, int share) {
+        registry.define("TEXT", "{'type':'int','a':'" + "x".repeat(chars) + "'}");
+        IntStream.range(0, requests).forEach(i -> registry.stored("a", i + 1, 1, "'schema':$TEXT"));
+        registry.store.resumed = new CompletableFuture<>();
+        registry.as("ann", "DELETE:a", "WRITE:a");
+        var replies = new ArrayList<CompletableFuture<HttpReply>>();
+        IntStream.rangeClosed(1, requests)
+                .forEach(i -> replies.add(registry.begin("DELETE /subjects/a/versions/" + i)));
+        assertEquals(share, registry.store.writes);
+        registry.expect("POST /subjects/a/versions $TEXT -> {'id':1}");
 
-replies.add(registry.as("bob", "WRITE:b").begin("POST /subjects/b/versions $INT"));
-assertEquals(share + 1, registry.store.writes);
-registry.store.resumed.complete(null);
-replies.forEach(reply -> assertEquals(200, reply.join().status()));
-}
+        replies.add(registry.as("bob", "WRITE:b").begin("POST /subjects/b/versions $INT"));
+        assertEquals(share + 1, registry.store.writes);
+        registry.store.resumed.complete(null);
+        replies.forEach(reply -> assertEquals(200, reply.join().status()));
+    }
 
-@Test
-void aUserThatFillsTheHeapStopsOnlyItself() {
+    @Test
+    void aUserThatFillsTheHeapStopsOnlyItself() {
         var room = new RegistryRoom(new StateBudget(() -> 1L << 40), Clock.SYSTEM);
         var small = new TestRegistry(room).as("ann", "WRITE:a", "DELETE:a", "ALTER_CONFIGS:a");
         small.expect("POST /subjects/a/versions $INT");

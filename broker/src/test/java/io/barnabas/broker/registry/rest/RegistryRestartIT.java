@@ -11,10 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.registry.state.JsonFields;
+import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.protocol.message.MetadataRequest;
+import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.schema.SchemaTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +47,19 @@ class RegistryRestartIT {
             assertEquals(200, response.statusCode(), response.body());
             return JsonFields.parse(response.body()).integer("id");
         });
+    }
+
+    @Test
+    void aClientThatAsksForTheTopicFirstDoesNotTakeItFromTheRegistry(@TempDir Path dir) throws Exception {
+        var topics =
+                Stream.of(SchemaTopic.NAME, "later").map(name -> new MetadataRequest.MetadataRequestTopic().name(name));
+        var request = new MetadataRequest().allowAutoTopicCreation(true).topics(topics.toList());
+        try (var broker = TestBroker.start(dir, KEYS);
+                var client = new RawClient(broker.port())) {
+            TestNodes.await("the later topic", () -> client.call(request, 12, MetadataResponse.class).topics().stream()
+                    .anyMatch(topic -> topic.name().equals("later") && topic.errorCode() == 0));
+            assertEquals(1, register(broker, 0).get());
+        }
     }
 
     @Test

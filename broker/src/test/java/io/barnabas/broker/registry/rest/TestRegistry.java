@@ -1,6 +1,5 @@
 package io.barnabas.broker.registry.rest;
 
-import java.util.concurrent.CompletableFuture;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -8,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -97,10 +97,10 @@ final class TestRegistry {
 
     /** Sends {@code METHOD target [body]}. A placeholder as the body is short for a body with that schema. */
     HttpReply send(String request) {
-return begin(request).join();
-}
+        return begin(request).join();
+    }
 
-CompletableFuture<HttpReply> begin(String request) {
+    CompletableFuture<HttpReply> begin(String request) {
         var parts = request.strip().split(" ", 3);
         var body = parts.length < 3 ? "" : parts[2];
         var call = new HttpCall(
@@ -111,10 +111,7 @@ CompletableFuture<HttpReply> begin(String request) {
                 Map.of());
         var match = routes.match(call.withBody(
                 json(body.startsWith("$") ? "{'schema':" + body + "}" : body).getBytes(UTF_8)));
-        return match.route()
-                .handler()
-                .answer(match.call(), null)
-                .toCompletableFuture();
+        return match.route().handler().answer(match.call(), null).toCompletableFuture();
     }
 
     String text(String request) {
