@@ -58,7 +58,19 @@ public final class RegistryService {
     }
 
     <T> CompletionStage<T> read(RegistryCaller caller, Executor threads, Function<RegistryView, T> query) {
-        return withCodes(store.current()).thenComposeAsync(image -> ask(caller, threads, image, query), threads);
+        return withCodes(store.current())
+                .thenComposeAsync(image -> ask(caller, threads, image, query), threads)
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(retriableIfMirrored(failure)));
+    }
+
+    /** A record can reach a consumer before the mirror brings its schema. Clients would take a 404 as final. */
+    private Throwable retriableIfMirrored(Throwable failure) {
+        return CompletableFutures.unwrap(failure) instanceof RegistryException refusal
+                        && refusal.error() == RegistryError.SCHEMA_NOT_FOUND
+                        && store.isMirrored()
+                ? RegistryError.NO_LEADER.exception(
+                        refusal.getMessage() + " The mirror may not have copied it yet; see 'barnabas mirror status'.")
+                : failure;
     }
 
     /** Answers a known id at once, even without a leader. For the hint, see {@link SchemaQueries#byId}. */

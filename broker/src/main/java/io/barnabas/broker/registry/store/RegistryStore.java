@@ -17,6 +17,9 @@ public interface RegistryStore {
     /** Whether another registry or a mirror writes the topic, so that this one can only read. */
     boolean isFollowing();
 
+    /** Whether the topic is still a copy, which lacks for a while what the registry of its source has acknowledged. */
+    boolean isMirrored();
+
     /** Committed state that has all writes which any broker acknowledged before this call. */
     CompletionStage<RegistryImage> current();
 

@@ -22,6 +22,7 @@ import io.barnabas.protocol.message.ReadSchemaLogResponse;
 import io.barnabas.protocol.message.SchemaTopicRequest;
 import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.move.EnumCodes;
+import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
 /** Sends the store's requests to the controller and to the leader of {@code _schemas-0}, which may be this broker. */
 public final class SchemaLogClient {
@@ -56,6 +57,11 @@ public final class SchemaLogClient {
 
     SchemaLeader leader() {
         return SchemaLeader.in(cluster.image());
+    }
+
+    boolean isMirrored() {
+        var copy = cluster.image().mirror().topic(SchemaTopic.NAME);
+        return copy != null && copy.isMirrored();
     }
 
     /** Completes when {@link #leader} shows all metadata that was committed before this call. */

@@ -51,6 +51,11 @@ public final class TopicRegistryStore implements RegistryStore, AutoCloseable {
     }
 
     @Override
+    public boolean isMirrored() {
+        return client.isMirrored();
+    }
+
+    @Override
     public CompletionStage<RegistryImage> current() {
         return counted(follower.current()).thenApply(current -> current.log().image());
     }

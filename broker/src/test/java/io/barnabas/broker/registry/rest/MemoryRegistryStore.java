@@ -20,6 +20,7 @@ final class MemoryRegistryStore implements RegistryStore {
     final List<RegistryRecord> log = new ArrayList<>();
     RegistryImage committed = RegistryImage.EMPTY;
     boolean isFollowing;
+    boolean isMirrored;
 
     /** What {@link #image} returns, unless it is null. */
     RegistryImage behind;
@@ -53,6 +54,11 @@ final class MemoryRegistryStore implements RegistryStore {
     @Override
     public boolean isFollowing() {
         return isFollowing;
+    }
+
+    @Override
+    public boolean isMirrored() {
+        return isMirrored;
     }
 
     @Override

@@ -70,6 +70,21 @@ class RegistryServiceTest {
     }
 
     @Test
+    void aCopyNeverDeniesASchemaThatItsSourceMayHave() {
+        registry.stored("a", 1, 1, "'schema':$INT");
+        store.isMirrored = true;
+        registry.expect("""
+                GET /schemas/ids/1/schema -> 'int'
+                GET /schemas/ids/2 -> error 50004 barnabas mirror status
+                GET /schemas/ids/2?subject=a -> error 50004
+                GET /schemas/ids/2?fetchMaxId=true -> error 50004
+                GET /schemas/guids/00000000-0000-0000-0000-000000000001 -> error 50004
+                POST /subjects/a $LONG -> error 50004
+                GET /config/a -> error 40408
+                """);
+    }
+
+    @Test
     void aFollowerIsReadOnly() {
         registry.stored("a", 1, 1, "'schema':$INT");
         store.isFollowing = true;

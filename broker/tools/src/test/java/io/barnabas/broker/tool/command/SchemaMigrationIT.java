@@ -1,5 +1,9 @@
 package io.barnabas.broker.tool.command;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -57,10 +61,21 @@ class SchemaMigrationIT {
         awaitCopy();
         KnownSchemas.assertReadOnly(target.registry());
         target.refuses("schema take-over --yes", "still a copy");
+        var unknown = HttpRequest.newBuilder(URI.create(target.registry() + "/schemas/ids/999"))
+                .build();
+        assertHas(
+                HttpClient.newHttpClient()
+                        .send(unknown, HttpResponse.BodyHandlers.ofString())
+                        .body(),
+                "50004",
+                "mirror status");
         target.refuses(CUT_OVER, "schema release");
 
         source.done("schema release --yes");
         assertHas(target.done(CUT_OVER), "schema take-over");
+        assertEquals(
+                404,
+                KnownSchemas.send("GET", unknown.uri().toString(), Map.of()).statusCode());
         target.done("schema take-over --yes");
         assertEquals(known.highestId() + 100_001, known.register(target.registry(), "AtTarget"));
         known.assertServedBy(target.registry());
