@@ -2,7 +2,6 @@ package io.barnabas.broker.clientmetrics;
 
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 
 import io.barnabas.broker.client.http.BoundedHttpClient;
 import io.barnabas.broker.client.http.CallLimits;
@@ -18,7 +17,7 @@ public final class OtlpHttpEndpoint implements OtlpEndpoint {
 
     private final OtlpUrl url;
     private final BoundedHttpClient http =
-            new BoundedHttpClient(Optional.empty(), CallLimits.of(OtlpExporter.TIMEOUT_MS, MAX_RESPONSE_BYTES));
+            new BoundedHttpClient(CallLimits.of(OtlpExporter.TIMEOUT_MS, MAX_RESPONSE_BYTES));
 
     public OtlpHttpEndpoint(OtlpUrl url) {
         this.url = url;
@@ -44,7 +43,7 @@ public final class OtlpHttpEndpoint implements OtlpEndpoint {
 
     @Override
     public void abort() {
-        http.disconnect();
+        http.abort();
     }
 
     @Override

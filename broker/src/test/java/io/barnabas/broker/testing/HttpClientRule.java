@@ -16,13 +16,13 @@ public final class HttpClientRule {
 
     public static void check(JavaClasses product) {
         noClasses()
-                .that()
-                .resideOutsideOfPackage("..client.http")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net.http")
                 .check(product);
         noClasses()
+                .that()
+                .resideOutsideOfPackage("..client.http")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("javax?\\.net\\..*Https?URLConnection")

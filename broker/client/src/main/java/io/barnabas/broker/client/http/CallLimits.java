@@ -13,13 +13,13 @@ public record CallLimits(int connectMs, int silenceMs, int maxBytes) {
         return new CallLimits(timeoutMs, timeoutMs, maxBytes);
     }
 
-    /** The JDK does not tell when it has connected, so the wait for the head includes that time. */
+    /** A server that trickles is never silent, so the head has a deadline too. */
     long headMs() {
-        return Math.max(connectMs, silenceMs);
+        return connectMs + 2L * silenceMs;
     }
 
-    /** A server that trickles is never silent. It gets one timeout for the head, and one for each MiB that it may send. */
+    /** A large response gets one more timeout for each further MiB that it may have. */
     long totalMs() {
-        return connectMs + (2L + (maxBytes - 1) / MIB) * silenceMs;
+        return headMs() + (maxBytes - 1L) / MIB * silenceMs;
     }
 }

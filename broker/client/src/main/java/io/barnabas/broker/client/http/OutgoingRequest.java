@@ -34,7 +34,17 @@ public record OutgoingRequest(String method, URI uri, Map<String, String> header
         return "https".equalsIgnoreCase(uri.getScheme());
     }
 
-    static String hostAndPort(URI uri) {
+    /** An empty body counts too, because it needs its length. */
+    boolean hasBody() {
+        return headers.containsKey("Content-Type");
+    }
+
+    /** The JDK would show the user to a proxy. */
+    URI uriWithoutUser() {
+        return URI.create(shown(uri) + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()));
+    }
+
+    private static String hostAndPort(URI uri) {
         var authority = Objects.toString(uri.getRawAuthority(), "");
         return authority.substring(authority.lastIndexOf('@') + 1);
     }

@@ -1,7 +1,8 @@
 package io.barnabas.broker.client.http;
 
 import java.io.IOException;
-import java.net.http.HttpHeaders;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.text.TextReader;
@@ -11,10 +12,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** What an HTTP server has responded. */
 public final class ReceivedResponse {
     private final int status;
-    private final HttpHeaders headers;
+    private final Map<String, List<String>> headers;
     private final byte[] body;
 
-    ReceivedResponse(int status, HttpHeaders headers, byte[] body) {
+    ReceivedResponse(int status, Map<String, List<String>> headers, byte[] body) {
         this.status = status;
         this.headers = headers;
         this.body = body;
@@ -25,7 +26,7 @@ public final class ReceivedResponse {
     }
 
     public Optional<String> header(String name) {
-        return headers.firstValue(name);
+        return headers.entrySet().stream().filter(header -> name.equalsIgnoreCase(header.getKey())).flatMap(header -> header.getValue().stream()).findFirst();
     }
 
     public byte[] body() {

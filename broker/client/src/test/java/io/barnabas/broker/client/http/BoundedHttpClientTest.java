@@ -1,18 +1,22 @@
 package io.barnabas.broker.client.http;
 
 import java.io.IOException;
+import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.barnabas.harness.AcceptLoop;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.harness.TricklingServer;
 import org.junit.jupiter.api.AfterEach;
@@ -23,11 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BoundedHttpClientTest {
     private static final int TIMEOUT_MS = 300;
@@ -35,6 +40,9 @@ class BoundedHttpClientTest {
 
     private final List<HttpExchange> seen = new CopyOnWriteArrayList<>();
     private HttpServer server;
+
+    @TempDir
+    Path dir;
 
     /** The path is the status and the size of the response, and the query is its Location. */
     @BeforeEach
@@ -120,38 +128,96 @@ class BoundedHttpClientTest {
                 assertThrows(NoResponseException.class, () -> get(url, PATIENT)).getMessage());
     }
 
-    /** A JVM reads these options once. The second host is only reachable through the proxy. */
     @Test
-    void underscoresAndProxiesWorkAndNoThreadStays(@TempDir Path dir) throws Exception {
-        int port = server.getAddress().getPort();
-        TestProcesses.succeed(new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 my_registry\n"),
-                "-Dhttp.proxyHost=127.0.0.1",
-                "-Dhttp.proxyPort=" + port,
-                "-cp",
-                System.getProperty("java.class.path"),
-                FreshJvm.class.getName(),
-                "http://my_registry:" + port + "/200/1",
-                "http://me:secret@far.invalid/200/2"));
+    void aBodyThatEndsEarlyIsAFailure() {
+        server.createContext("/cut", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write(1);
+                exchange.getResponseBody().flush();
+                throw new IOException("The server closes the connection.");
+            }
+        });
 
-        assertEquals("my_registry:" + port, seen.get(0).getRequestHeaders().getFirst("Host"));
-        assertEquals(URI.create("http://far.invalid/200/2"), seen.get(1).getRequestURI());
+        assertThrows(NoResponseException.class, () -> get(url("/cut"), PATIENT));
     }
 
-    static final class FreshJvm {
-        private FreshJvm() {}
+    @Test
+    void theTimeToConnectDoesNotExtendTheSilence() {
+        server.createContext("/silent", seen::add);
+        var limits = new CallLimits(Integer.MAX_VALUE, TIMEOUT_MS, 100);
 
-        public static void main(String[] urls) throws Exception {
-            for (var url : urls) {
-                get(URI.create(url), PATIENT);
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(20),
+                () -> assertThrows(NoResponseException.class, () -> get(url("/silent"), limits)));
+    }
+
+    @Test
+    void aHostMayHaveAnUnderscore() throws Exception {
+        var host = "my_registry:" + server.getAddress().getPort();
+        getInFreshJvm("http://" + host + "/200/1");
+
+        assertEquals(host, seen.get(0).getRequestHeaders().getFirst("Host"));
+    }
+
+    @Test
+    void theJvmsProxyGetsThePasswordOfTheDefaultAuthenticator() throws Exception {
+        server.createContext("/far", exchange -> {
+            try (exchange) {
+                seen.add(exchange);
+                exchange.getResponseHeaders().add("Proxy-Authenticate", "Basic realm=\"proxy\"");
+                exchange.sendResponseHeaders(seen.size() == 1 ? 407 : 200, -1);
             }
-            for (var thread : Thread.getAllStackTraces().keySet()) {
-                if (thread.getName().startsWith("HttpClient")) {
-                    thread.join(PATIENT.silenceMs());
-                    assertFalse(thread.isAlive(), thread.getName());
-                }
+        });
+        getInFreshJvm(
+                "http://me:secret@far.invalid/far",
+                "-Dhttp.proxyHost=127.0.0.1",
+                "-Dhttp.proxyPort=" + server.getAddress().getPort());
+
+        assertEquals(URI.create("http://far.invalid/far"), seen.get(0).getRequestURI());
+        assertEquals("Basic YTpi", seen.get(1).getRequestHeaders().getFirst("Proxy-Authorization"));
+    }
+
+    @Test
+    void theJvmsSocksProxyIsUsed() throws Exception {
+        var relayed = new CompletableFuture<String>();
+        try (var proxy = new AcceptLoop(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), socket -> {
+            try (socket) {
+                // These are the two replies of SOCKS 5: no login, and connected.
+                socket.getOutputStream().write(new byte[] {5, 0, 5, 0, 0, 1, 0, 0, 0, 0, 0, 0});
+                socket.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(US_ASCII));
+                relayed.complete(new String(socket.getInputStream().readAllBytes(), US_ASCII));
+            } catch (IOException e) {
+                relayed.completeExceptionally(e);
             }
+        })) {
+            getInFreshJvm("http://far.invalid/keys", "-DsocksProxyHost=127.0.0.1", "-DsocksProxyPort=" + proxy.port());
+
+            assertTrue(relayed.get().contains("GET /keys HTTP/1.1"), relayed.get());
+        }
+    }
+
+    /** The options hold for a whole JVM. This one knows a single host name. */
+    private void getInFreshJvm(String url, String... options) throws Exception {
+        var java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 my_registry\n"),
+                "-cp",
+                System.getProperty("java.class.path"));
+        java.command().addAll(List.of(options));
+        java.command().addAll(List.of(FreshJvm.class.getName(), url));
+        TestProcesses.succeed(java);
+    }
+
+    static final class FreshJvm extends Authenticator {
+        @Override
+        protected PasswordAuthentication getPasswordAuthentication() {
+            return new PasswordAuthentication("a", new char[] {'b'});
+        }
+
+        public static void main(String[] url) throws IOException {
+            Authenticator.setDefault(new FreshJvm());
+            assertEquals(200, get(URI.create(url[0]), PATIENT).status());
         }
     }
 }
