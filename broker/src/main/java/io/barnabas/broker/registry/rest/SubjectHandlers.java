@@ -82,8 +82,8 @@ record SubjectHandlers(RegistryService service) {
                         call.caller(), view -> view.registrations().register(call.subject(), call.schemaRequest()))
                 .thenApply(version -> {
                     var answer = RegistryJson.version(version, version.content());
-                    // Python's client would cache the text, and then take it for a descriptor in Base64.
-                    return version.content().type().equals(SchemaType.PROTOBUF.name())
+                    // Python's client would cache the text in place of its descriptor, and then decode it as Base64.
+                    return version.content().type().equals(SchemaType.PROTOBUF.name()) && call.schemaRequest().content().isDescriptor()
                             ? answer.with("schema", null)
                             : answer;
                 });

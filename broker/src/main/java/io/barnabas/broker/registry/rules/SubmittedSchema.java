@@ -111,11 +111,10 @@ final class SubmittedSchema {
         return work.text(resolved(), form);
     }
 
-    /** An import keeps its text, and so its GUID. Only a Protobuf descriptor, which is all Base64, must be printed. */
+    /** An import keeps its text, and so its GUID. Only a Protobuf descriptor must be printed. */
     String importedText() {
         var printed = printed();
-        boolean isDescriptor = given.text().strip().matches("[A-Za-z0-9+/=]++");
-        return isDescriptor || form == TextForm.NORMALIZED ? printed : given.text();
+        return given.isDescriptor() || form == TextForm.NORMALIZED ? printed : given.text();
     }
 
     void requireValid() {
@@ -165,20 +164,38 @@ final class SubmittedSchema {
      * them in a record's path. The text that another registry has made of the same descriptor may have lost it.
      */
     private Optional<StoredVersion> findMigratedDescriptor(Predicate<StoredVersion> eligible) {
-        // Base64 has no braces, unlike any text with a message.
-        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF || given.text().contains("{")) {
+        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF || !given.isDescriptor()) {
             return Optional.empty();
         }
-        var vocabularies = vocabularies();
-        var alike = image.newestFirst(subject).filter(version -> vocabularies.contains(version.vocabulary()));
-        return Stream.concat(alike, image.newestFirst(subject).limit(RECENT_VERSIONS))
-                .filter(eligible.and(this::hasReferences))
+        return similarVersions(eligible)
                 .filter(version -> !printsAs(
                         version,
                         TextForm.CANONICAL,
                         ResolvedSchema.digestOf(version.content().text())))
                 .filter(version -> printsAs(version, TextForm.MAPS_LAST, work.digest(resolved(), TextForm.MAPS_LAST)))
                 .findFirst();
+    }
+
+    /**
+     * Confluent's Java client prints a Protobuf text anew before it looks it up, and that moves the maps before the nested
+     * messages. A registration must not use this, or nobody could register a text whose maps have really moved.
+     */
+    Optional<StoredVersion> findReprinted(Predicate<StoredVersion> filter) {
+        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF || given.isDescriptor() || !printed().contains("map<")) {
+            return Optional.empty();
+        }
+        var digest = work.digest(resolved(), TextForm.FIELDS_FIRST);
+        boolean hasContract = given.metadata() != null || given.ruleSet() != null;
+        return similarVersions(hasContract ? filter.and(hasContractOf(given)) : filter)
+                .filter(version -> ownsItsId(version) && printsAs(version, TextForm.FIELDS_FIRST, digest))
+                .findFirst();
+    }
+
+    private Stream<StoredVersion> similarVersions(Predicate<StoredVersion> eligible) {
+        var vocabularies = vocabularies();
+        var alike = image.newestFirst(subject).filter(version -> vocabularies.contains(version.vocabulary()));
+        return Stream.concat(alike, image.newestFirst(subject).limit(RECENT_VERSIONS))
+                .filter(eligible.and(this::hasReferences));
     }
 
     private Optional<StoredVersion> findByForm(Predicate<StoredVersion> eligible) {

@@ -8,6 +8,8 @@ public enum TextForm {
     NORMALIZED,
     /** Normalized Protobuf with the maps after the nested messages. */
     MAPS_LAST,
+    /** Protobuf with all fields before the nested messages. */
+    FIELDS_FIRST,
     /** Protobuf as a descriptor in Base64. */
     SERIALIZED,
     /** Avro with the definitions of the types that it refers to. */
@@ -18,6 +20,7 @@ public enum TextForm {
             case CANONICAL -> schema.canonicalText();
             case NORMALIZED -> schema.normalizedText();
             case MAPS_LAST -> schema.textWithMapsLast();
+            case FIELDS_FIRST -> schema.textWithFieldsFirst();
             case SERIALIZED -> schema.serializedText();
             case INLINED -> schema.inlinedText();
         };

@@ -54,6 +54,11 @@ public record SchemaContent(
         return new SchemaContent(type, text, references, otherMetadata, otherRules);
     }
 
+    /** Whether the text is all Base64, as that of a Protobuf descriptor is. */
+    public boolean isDescriptor() {
+        return text.strip().matches("[A-Za-z0-9+/=]++");
+    }
+
     /** A property of the metadata, or null. */
     public String property(String name) {
         return metadata == null ? null : metadata.objectOrEmpty("properties").text(name, null);

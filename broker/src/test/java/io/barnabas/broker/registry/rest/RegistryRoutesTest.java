@@ -204,11 +204,12 @@ class RegistryRoutesTest {
     void protobufIsAlsoTakenAndServedAsADescriptor() {
         registry.define("PROTO", "syntax = 'proto3'; message M { int32 a = 1; }");
         registry.expect(
-                "POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1,'schema':'absent'}");
+                "POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1}");
         registry.define("BASE64", registry.text("GET /schemas/ids/1/schema?format=serialized"));
         registry.define("TEXT", registry.text("GET /schemas/ids/1/schema")).expect("""
                 POST /subjects/p?format=serialized {'schemaType':'PROTOBUF','schema':$BASE64} -> {'schema':$BASE64}
-                POST /subjects/q/versions {'schemaType':'PROTOBUF','schema':$BASE64} -> {'id':1}
+                POST /subjects/q/versions {'schemaType':'PROTOBUF','schema':$BASE64} -> {'id':1,'schema':'absent'}
+                POST /subjects/q/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1,'schema':$TEXT}
                 POST /subjects/p/versions $INT -> error 40901 SCHEMA_TYPE_CHANGED
                 PUT /mode/r {'mode':'IMPORT'}
                 POST /subjects/r/versions {'schemaType':'PROTOBUF','schema':$BASE64,'id':7}

@@ -54,6 +54,25 @@ class StoredSchemasTest {
     }
 
     @Test
+    void aLookupFindsTheTextThatAClientHasPrintedWithItsFieldsFirst() {
+        var entry = "message AEntry { option map_entry = true; optional int32 key = 1; optional N value = 2; }";
+        var reprinted = "message M { map<int32, N> a = 1; message N {} }";
+        var source = new SchemaSource(SchemaType.PROTOBUF, reprinted, Map.of());
+        registry.define("WRITTEN", "message M { message N {} map<int32, N> a = 1; }")
+                .define("REPRINTED", reprinted)
+                .define("DESCRIPTOR", SchemaLibraries.parseNew(source).serializedText())
+                .define("OTHERPATH", "message M { repeated AEntry a = 1; " + entry + " message N {} }");
+        registry.expect("""
+                POST /subjects/a/versions {'schemaType':'PROTOBUF','schema':$WRITTEN} -> {'id':1}
+                POST /subjects/a {'schemaType':'PROTOBUF','schema':$REPRINTED} -> {'id':1}
+                POST /subjects/a {'schemaType':'PROTOBUF','schema':$DESCRIPTOR} -> error 40403
+                POST /subjects/a {'schemaType':'PROTOBUF','schema':$OTHERPATH} -> error 40403
+                POST /subjects/a/versions {'schemaType':'PROTOBUF','schema':$REPRINTED} -> {'id':2}
+                POST /subjects/a {'schemaType':'PROTOBUF','schema':$WRITTEN} -> {'id':1}
+                """);
+    }
+
+    @Test
     void whatWeWouldRefuseIsServed() {
         registry.define("LAX", "{'type':'record','name':'R','fields':[{'name':'a','type':'int','default':'x'}]}");
         registry.stored("lax", 1, 1, "'schema':$LAX");

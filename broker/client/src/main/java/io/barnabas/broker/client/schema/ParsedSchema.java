@@ -33,6 +33,11 @@ public interface ParsedSchema {
         return normalizedText();
     }
 
+    /** Like {@link #canonicalText}, but each Protobuf message has all its fields before its nested messages. */
+    default String textWithFieldsFirst() {
+        return canonicalText();
+    }
+
     /**
      * Returns why this schema may fail to read the writer's data, or nothing if it reads all. Another type of schema,
      * a spent budget and a change that cannot be judged are incompatibilities too.

@@ -31,6 +31,11 @@ record GuardedSchema(ParsedSchema schema) implements ParsedSchema {
     }
 
     @Override
+    public String textWithFieldsFirst() {
+        return guard(NOT_PRINTED, schema::textWithFieldsFirst);
+    }
+
+    @Override
     public String textWithMapsLast() {
         return guard(NOT_PRINTED, schema::textWithMapsLast);
     }

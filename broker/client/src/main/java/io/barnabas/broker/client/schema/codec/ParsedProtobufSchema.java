@@ -60,6 +60,11 @@ record ParsedProtobufSchema(ProtoSchema linked, FileDescriptorProto descriptor, 
     }
 
     @Override
+    public String textWithFieldsFirst() {
+        return ProtoPrinter.print(ProtoLayout.withFieldsFirst(descriptor), options);
+    }
+
+    @Override
     public String textWithMapsLast() {
         return ProtoPrinter.print(ProtoLayout.normalized(ProtoLayout.withMapsLast(descriptor)), options);
     }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
@@ -95,11 +96,20 @@ final class ProtoLayout {
 
     /** This changes the indexes of messages, so the result serves only for a comparison. */
     static FileDescriptorProto withMapsLast(FileDescriptorProto canonical) {
+        return withNestedLast(canonical, type -> type.getOptions().getMapEntry());
+    }
+
+    /** Moves only the entries that a text does not show, so a path that is counted in the text stays the same. */
+    static FileDescriptorProto withFieldsFirst(FileDescriptorProto canonical) {
+        return withNestedLast(canonical, type -> !ProtoMaps.isImplied(type));
+    }
+
+    private static FileDescriptorProto withNestedLast(FileDescriptorProto canonical, Predicate<DescriptorProto> isLast) {
         var file = canonical.toBuilder();
         ProtoDeclarations.forEach(file, (scope, declaration) -> {
             if (declaration instanceof DescriptorProto.Builder message) {
                 var nested = sorted(
-                        message.getNestedTypeList(), type -> type.getOptions().getMapEntry());
+                        message.getNestedTypeList(), isLast::test);
                 message.clearNestedType().addAllNestedType(nested);
             }
         });
