@@ -83,7 +83,8 @@ record SubjectHandlers(RegistryService service) {
                 .thenApply(version -> {
                     var answer = RegistryJson.version(version, version.content());
                     // Python's client would cache the text in place of its descriptor, and then decode it as Base64.
-                    return version.content().type().equals(SchemaType.PROTOBUF.name()) && call.schemaRequest().content().isDescriptor()
+                    return version.content().type().equals(SchemaType.PROTOBUF.name())
+                                    && call.schemaRequest().content().isDescriptor()
                             ? answer.with("schema", null)
                             : answer;
                 });

@@ -108,7 +108,7 @@ public final class SubjectQueries {
                 .or(() -> given.metadata() == null && given.ruleSet() == null
                         ? schema.findInSubject(filter)
                         : schema.findInSubject(schema.completed(), filter))
-.or(() -> schema.findReprinted(filter));
+                .or(() -> schema.findReprinted(filter));
     }
 
     /** Other contexts stand in only for a subject that the default context lacks, so a subject's ids are of one context. */

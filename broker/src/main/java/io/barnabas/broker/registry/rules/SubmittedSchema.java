@@ -181,7 +181,9 @@ final class SubmittedSchema {
      * messages. A registration must not use this, or nobody could register a text whose maps have really moved.
      */
     Optional<StoredVersion> findReprinted(Predicate<StoredVersion> filter) {
-        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF || given.isDescriptor() || !printed().contains("map<")) {
+        if (ResolvedSchema.typeOf(given) != SchemaType.PROTOBUF
+                || given.isDescriptor()
+                || !printed().contains("map<")) {
             return Optional.empty();
         }
         var digest = work.digest(resolved(), TextForm.FIELDS_FIRST);

@@ -203,8 +203,7 @@ class RegistryRoutesTest {
     @Test
     void protobufIsAlsoTakenAndServedAsADescriptor() {
         registry.define("PROTO", "syntax = 'proto3'; message M { int32 a = 1; }");
-        registry.expect(
-                "POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1}");
+        registry.expect("POST /subjects/p/versions {'schemaType':'PROTOBUF','schema':$PROTO} -> {'id':1}");
         registry.define("BASE64", registry.text("GET /schemas/ids/1/schema?format=serialized"));
         registry.define("TEXT", registry.text("GET /schemas/ids/1/schema")).expect("""
                 POST /subjects/p?format=serialized {'schemaType':'PROTOBUF','schema':$BASE64} -> {'schema':$BASE64}

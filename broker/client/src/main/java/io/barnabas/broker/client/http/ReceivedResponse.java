@@ -26,7 +26,10 @@ public final class ReceivedResponse {
     }
 
     public Optional<String> header(String name) {
-        return headers.entrySet().stream().filter(header -> name.equalsIgnoreCase(header.getKey())).flatMap(header -> header.getValue().stream()).findFirst();
+        return headers.entrySet().stream()
+                .filter(header -> name.equalsIgnoreCase(header.getKey()))
+                .flatMap(header -> header.getValue().stream())
+                .findFirst();
     }
 
     public byte[] body() {

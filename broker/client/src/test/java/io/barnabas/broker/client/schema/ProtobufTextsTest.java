@@ -22,6 +22,7 @@ import static io.barnabas.broker.client.schema.SchemaSamples.refused;
 import static io.barnabas.broker.client.schema.SchemaSamples.repeated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,6 +66,37 @@ class ProtobufTextsTest {
         assertEquals(schema.normalizedText(), parse(schema.normalizedText()).canonicalText());
         assertEquals(schema.normalizedText(), parse(schema.normalizedText()).normalizedText());
         assertEquals(schema.canonicalText(), parse(schema.serializedText()).canonicalText());
+    }
+
+    /** Wire's parser reads these, unlike protoc. Other registries and our earlier releases use it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "package my-server.db; message M { .my-server.db.M a = 1; }",
+                "option go_package = a-b; option (my-option) = a-b; message M {}",
+                "service my-service { rpc a-b (M) returns (M); } message M {}",
+                "option optimize_for = FAST; message M { int32 a = 08 [deprecated = yes]; }",
+                "message M { int32 a = 1 [packed = true]; repeated M b = 2 [packed = true]; }",
+                "message M { string a = 1 [json_name = b, (path) = 'C:\\users']; }"
+            })
+    void anUntidyStoredTextIsRead(String text) {
+        var source = new SchemaSource(SchemaType.PROTOBUF, PROTO3 + text, Map.of());
+        assertDoesNotThrow(() -> SchemaLibraries.parse(source));
+
+        var printed = SchemaLibraries.parseStored(source).canonicalText();
+        assertEquals(
+                printed,
+                SchemaLibraries.parseStored(new SchemaSource(SchemaType.PROTOBUF, printed, Map.of()))
+                        .canonicalText());
+    }
+
+    /** Connectors make a package of a topic's name. */
+    @Test
+    void aNewTextMayBeUntidyOnlyWhereTheLibraryLinksIt() {
+        assertStable(parse(PROTO3 + "package my-server.db; message M { M a = 1; }"));
+        refused("not a valid identifier", () -> parse(PROTO3 + "message M { int32 a-b = 1; }"));
+        refused("cannot be FAST", () -> parse(PROTO3 + "option optimize_for = FAST; message M {}"));
+        refused("packed", () -> parse(PROTO3 + "message M { int32 a = 1 [packed = true]; }"));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class ProtoFiles {
     private final Set<String> missing = new LinkedHashSet<>();
     private final NameBudget names = new NameBudget();
     private final ProtoSymbols symbols = new ProtoSymbols();
-    private final ProtoOptions standardOptions = new ProtoOptions(symbols, List.of());
+    private final ProtoOptions standardOptions = new ProtoOptions(symbols, List.of(), false);
     private final boolean isForRegistry;
     private int parts;
 
@@ -109,7 +109,7 @@ final class ProtoFiles {
             requireImports(file);
         }
         var linked = schemaOf(link(MAIN, file.clone(), isNew));
-        var options = new ProtoOptions(symbols, files.values());
+        var options = new ProtoOptions(symbols, files.values(), isNew);
         options.interpret(file);
         return new WholeFile(linked, file.build(), options);
     }
@@ -219,11 +219,21 @@ final class ProtoFiles {
             message.clearExtension().addAllExtension(extensions);
         } else if (declaration instanceof FieldDescriptorProto.Builder field) {
             field.clearDefaultValue();
+            if (field.getOptions().getPacked() && !isPackable(field)) {
+                field.getOptionsBuilder().clearPacked();
+            }
             if (field.hasTypeName() && !field.getTypeName().startsWith(".")) {
                 // The library would search for a missing type in each scope of each file.
                 field.setTypeName("." + field.getTypeName());
             }
         }
+    }
+
+    private static boolean isPackable(FieldDescriptorProto.Builder field) {
+        return switch (field.getType()) {
+            case TYPE_STRING, TYPE_BYTES, TYPE_MESSAGE, TYPE_GROUP -> false;
+            default -> field.hasType() && field.getLabel() == FieldDescriptorProto.Label.LABEL_REPEATED;
+        };
     }
 
     private List<FieldDescriptorProto> usable(List<FieldDescriptorProto> extensions) {

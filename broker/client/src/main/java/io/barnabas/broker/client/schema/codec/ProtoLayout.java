@@ -104,12 +104,12 @@ final class ProtoLayout {
         return withNestedLast(canonical, type -> !ProtoMaps.isImplied(type));
     }
 
-    private static FileDescriptorProto withNestedLast(FileDescriptorProto canonical, Predicate<DescriptorProto> isLast) {
+    private static FileDescriptorProto withNestedLast(
+            FileDescriptorProto canonical, Predicate<DescriptorProto> isLast) {
         var file = canonical.toBuilder();
         ProtoDeclarations.forEach(file, (scope, declaration) -> {
             if (declaration instanceof DescriptorProto.Builder message) {
-                var nested = sorted(
-                        message.getNestedTypeList(), isLast::test);
+                var nested = sorted(message.getNestedTypeList(), isLast::test);
                 message.clearNestedType().addAllNestedType(nested);
             }
         });

@@ -15,7 +15,8 @@ import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYP
 
 /** Gives each string and number of a Protobuf text one spelling. */
 final class ProtoLiterals {
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:([0-7abfnrtvxuU?'\"\\\\])|.)", Pattern.DOTALL);
+    private static final Pattern ESCAPE =
+            Pattern.compile("\\\\(?:([0-7abfnrtvx?'\"\\\\]|u\\p{XDigit}{4}|U\\p{XDigit}{8})|.)", Pattern.DOTALL);
     private static final Pattern INTEGER = Pattern.compile("(-?)(?:0[xX](\\p{XDigit}+)|0([0-7]+)|(\\d+))");
     private static final Pattern DECIMAL = Pattern.compile("-?(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");
     private static final int MAX_PLAIN_SCALE = 15;

@@ -38,16 +38,20 @@ record ProtoOptionParser(ProtoTokens in) {
     private boolean pseudoOption(FieldDescriptorProto.Builder field) {
         if (in.skip("json_name")) {
             in.expect("=");
-            field.setJsonNameBytes(in.string());
+            field.setJsonNameBytes(stringOrConstant());
         } else if (in.skip("default")) {
             in.expect("=");
-            var value = in.isAtString() ? in.string() : ByteString.copyFromUtf8(in.constant());
+            var value = stringOrConstant();
             field.setDefaultValueBytes(
                     field.getType() == TYPE_BYTES ? ByteString.copyFromUtf8(TextFormat.escapeBytes(value)) : value);
         } else {
             return false;
         }
         return true;
+    }
+
+    private ByteString stringOrConstant() {
+        return in.isAtString() ? in.string() : ByteString.copyFromUtf8(in.constant());
     }
 
     private void option(Message.Builder declaration) {
@@ -79,7 +83,7 @@ record ProtoOptionParser(ProtoTokens in) {
         if (in.skip(open)) {
             option.addName(ProtoDeclarations.namePart(in.dottedName(), true));
             in.expect(close);
-        } else if (in.peek().matches("\\.?\\w[\\w.]*+")) {
+        } else if (in.peek().matches("\\.?\\w[\\w.-]*+")) {
             Stream.of(in.next().split("\\."))
                     .filter(part -> !part.isEmpty())
                     .forEach(part -> option.addName(ProtoDeclarations.namePart(part, false)));

@@ -40,11 +40,13 @@ final class ProtoOptions {
     private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
     private final Set<Descriptor> valueTypes = new HashSet<>();
     private final ProtoSymbols symbols;
+    private final boolean isNew;
     private int costPerByte = MIN_COST_PER_BYTE;
     private long cost;
 
     /** Knows Protobuf's own options, and those that the files define. */
-    ProtoOptions(ProtoSymbols symbols, Collection<FileDescriptor> files) {
+    ProtoOptions(ProtoSymbols symbols, Collection<FileDescriptor> files, boolean isNew) {
+        this.isNew = isNew;
         this.symbols = symbols;
         files.stream().flatMap(ProtoSchema::extensions).forEach(this::define);
     }
@@ -158,7 +160,12 @@ final class ProtoOptions {
             TextFormat.merge(name + ": " + literal(last, value) + " }".repeat(path.size() - 1), extensions, target);
             return Optional.of(target.buildPartial().toByteString());
         } catch (TextFormat.ParseException e) {
-            if (last.isRepeated() || value.startsWith("{") || path.stream().anyMatch(FieldDescriptor::isExtension)) {
+            // Of a stored schema, only the features must be right, because they can change the data.
+            boolean mustFit = isNew || path.get(0).getName().equals("features");
+            if (!mustFit
+                    || last.isRepeated()
+                    || value.startsWith("{")
+                    || path.stream().anyMatch(FieldDescriptor::isExtension)) {
                 return Optional.empty();
             }
             throw new IllegalArgumentException(
@@ -169,7 +176,7 @@ final class ProtoOptions {
     /** Other parsers do not care whether a value is quoted, so registries have stored both. */
     private static String literal(FieldDescriptor field, String value) {
         return switch (field.getJavaType()) {
-            case STRING, BYTE_STRING -> value.matches("[\\w.]++") ? '"' + value + '"' : value;
+            case STRING, BYTE_STRING -> value.matches("[\\w.-]++") ? '"' + value + '"' : value;
             default -> value.matches("\"\\w{1,100}\"") ? value.replace("\"", "") : value;
         };
     }

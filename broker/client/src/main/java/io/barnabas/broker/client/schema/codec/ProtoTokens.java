@@ -6,14 +6,17 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import io.barnabas.broker.client.schema.CheckBudget;
 
-/** The words, strings and signs of a Protobuf text. Its comments are skipped. */
+/**
+ * The words, strings and signs of a Protobuf text. Its comments are skipped. Unlike protoc, it takes hyphens in words
+ * and the numbers 08 and 09, because other parsers do.
+ */
 final class ProtoTokens {
     private static final Pattern TOKEN = Pattern.compile(
             "(?:[\\s\\uFEFF]++|//[^\r\n]*+|/\\*(?:[^*]++|\\*(?!/))*+\\*/)*+"
-                    + "([\\d.]++[eE][+-]\\d++|[\\w.]++|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|.|\\z)",
+                    + "([\\d.]++[eE][+-]\\d++|[\\w.][\\w.-]*+|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'|.|\\z)",
             Pattern.DOTALL);
-    private static final Pattern IDENTIFIER = Pattern.compile("\\w++");
-    private static final Pattern DOTTED_NAME = Pattern.compile("\\.?\\w++(?:\\.\\w++)*+");
+    private static final Pattern IDENTIFIER = Pattern.compile("\\w[\\w-]*+");
+    private static final Pattern DOTTED_NAME = Pattern.compile("\\.?\\w[\\w-]*+(?:\\.[\\w-]++)*+");
     private static final int MAX_QUOTED_CHARS = 40;
 
     private final String text;
@@ -94,7 +97,7 @@ final class ProtoTokens {
     int integer() {
         var sign = skip("-") ? "-" : "";
         try {
-            int number = Integer.decode(sign + current);
+            int number = Integer.decode(sign + current.replaceFirst("^0++(?=\\d*[89])", ""));
             next();
             return number;
         } catch (NumberFormatException e) {
