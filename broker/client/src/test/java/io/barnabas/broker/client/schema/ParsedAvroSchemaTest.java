@@ -73,8 +73,9 @@ class ParsedAvroSchemaTest {
                         "\"a-b\" in R",
                         "{'name':'a','type':{'type':'enum','name':'E','symbols':['1st']}}",
                         "\"1st\" in E",
-                        "{'name':'a','type':{'type':'fixed','name':'F','namespace':'my-db','size':1}}",
-                        "\"my-db\"",
+                        "{'name':'a','type':{'type':'fixed','name':'F','namespace':'my db','size':1}}",
+                        "\"my db\"",
+"{'name':'a','type':{'type':'fixed','name':'my-table','namespace':'db','size':1}}", "\"my-table\"",
                         "{'name':'a','type':'string','default':null}",
                         "default of R.a",
                         "{'name':'a','type':{'type':'array','items':'int'},'default':[1,'x']}",
@@ -129,5 +130,11 @@ class ParsedAvroSchemaTest {
                 "At City.zip, the reader's int cannot read the writer's long (TYPE_MISMATCH).",
                 found.get(0).message());
         assertEquals("SCHEMA_TYPE_CHANGED", findings(parseNew(JSON, "{}"), parseNew(AVRO, CITY)));
+    }
+
+    @Test
+    void aNamespaceMayBeTheNameOfATopic() {
+        var text = CITY.replace("geo", "shop-db.2024.order-lines");
+        assertEquals(quoted(text), parseNew(AVRO, text).canonicalText());
     }
 }

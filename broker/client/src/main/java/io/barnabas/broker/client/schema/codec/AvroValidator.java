@@ -1,5 +1,6 @@
 package io.barnabas.broker.client.schema.codec;
 
+import java.util.regex.Pattern;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -16,6 +17,9 @@ import org.apache.avro.util.internal.Accessor;
  */
 final class AvroValidator {
     private static final int MAX_DEFAULT_STEPS = 2_000_000;
+
+    /** Wider than Avro's specification, because connectors such as Debezium use a topic's name as the namespace. */
+    private static final Pattern NAMESPACE_PART = Pattern.compile("[\\p{L}\\p{Nd}_-]+");
 
     private final Set<String> checkedTypes;
     private int defaultSteps;
@@ -40,9 +44,13 @@ final class AvroValidator {
     }
 
     private void validateNamed(Schema type, int depth) {
-        for (var part : type.getFullName().split("\\.", -1)) {
-            validateName(part, type);
-        }
+        validateName(type.getName(), type);
+if (type.getNamespace() != null) {
+for (var part : type.getNamespace().split("\\.", -1)) {
+if (!NAMESPACE_PART.matcher(part).matches()) {
+throw new SchemaException("The schema is invalid: the part \"" + part + "\" of the namespace of " + type.getFullName()
++ " must consist of letters, digits, underscores and hyphens.");
+}}}
         if (type.getType() == Schema.Type.ENUM) {
             type.getEnumSymbols().forEach(symbol -> validateName(symbol, type));
         } else if (type.getType() == Schema.Type.RECORD) {
