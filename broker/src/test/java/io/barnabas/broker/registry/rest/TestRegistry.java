@@ -34,12 +34,13 @@ final class TestRegistry {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$([A-Z][A-Z0-9_]*)");
 
     final MemoryRegistryStore store = new MemoryRegistryStore();
+    long nowNanos;
     long nanosPerClockReading;
 
     private final Map<String, String> texts = new HashMap<>();
     private final HttpRoutes routes = new HttpRoutes(HttpReply::text);
     private RegistryCaller caller = RegistryCaller.trusted(Runnable::run);
-    private long nowNanos;
+    
 
     private record GrantedPermissions(List<String> grants) implements RegistryPermissions {
         @Override
