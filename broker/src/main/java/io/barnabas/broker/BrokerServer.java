@@ -298,6 +298,11 @@ public final class BrokerServer implements AutoCloseable {
         return parts.registry().map(RegistryPart::store);
     }
 
+    /** Precondition: {@link #join} was called. */
+    public boolean isLoadingSchemas() {
+        return parts.registry().filter(RegistryPart::isLoading).isPresent();
+    }
+
     /** Share state and dead letters. Precondition: {@link #join} was called. */
     SharePart share() {
         return parts.share();
@@ -337,6 +342,7 @@ public final class BrokerServer implements AutoCloseable {
                 parts.replicas().cluster(),
                 lifecycle,
                 () -> serving,
+                this::isLoadingSchemas,
                 parts.tier()::trouble,
                 !config.isSecured());
         var pages = new WebPageEntrance(

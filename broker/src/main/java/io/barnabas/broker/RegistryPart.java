@@ -26,6 +26,7 @@ final class RegistryPart implements BrokerPart {
     private final RegistryRoom room;
     private final TopicRegistryStore store;
     private final CompletableFuture<RegistryEndpoint> endpoint = new CompletableFuture<>();
+    private volatile boolean isLoading = true;
 
     RegistryPart(BrokerContext context, Cluster cluster, SchemaLogPart log) {
         this.context = context;
@@ -61,6 +62,16 @@ final class RegistryPart implements BrokerPart {
 
     void apply(MetadataChange change) {
         cluster.applied(change.after().index()).thenRun(store::metadataChanged);
+    }
+
+    @Override
+    public void serve() {
+        store.loaded().thenRun(() -> isLoading = false);
+    }
+
+    /** True only after the start, so that trouble with {@code _schemas} never makes all brokers unready. */
+    boolean isLoading() {
+        return isLoading;
     }
 
     @Override

@@ -38,6 +38,7 @@ public record Health(
         Cluster cluster,
         BrokerLifecycle lifecycle,
         BooleanSupplier serving,
+        BooleanSupplier loadingSchemas,
         Supplier<Optional<String>> storeTrouble,
         boolean namesTopics) {
     public static final long PROBE_MS = 2_000;
@@ -74,6 +75,9 @@ public record Health(
         }
         if (!lifecycle.isUnfenced()) {
             return Optional.of("The controller has fenced this broker, or does not answer its heartbeats.");
+        }
+        if (loadingSchemas.getAsBoolean()) {
+            return Optional.of("The schema registry is loading _schemas.");
         }
         return logs.offline().isEmpty() ? notLoaded() : Optional.empty();
     }

@@ -298,6 +298,45 @@ class RegistryStoreTest {
     }
 
     @Test
+    void idsAreSkippedInMoreContextsThanOneBatchHolds() {
+        var contexts = IntStream.range(0, 50).mapToObj(i -> ".c" + i).toList();
+        registry.await(registry.write(
+                1,
+                contexts.stream()
+                        .map(context -> version(":" + context + ":a", 5, "a"))
+                        .toList()));
+        registry.ask(SchemaTopicAction.RELEASE);
+        registry.ask(SchemaTopicAction.TAKE_OVER);
+        registry.run(SingleRequest.configure(cluster, SchemaTopic.NAME, "max.message.bytes", "2000"));
+        registry.register(1, "b");
+
+        contexts.forEach(context -> assertEquals(
+                5 + SchemaTopic.IDS_PER_GAP, registry.store(1).image().highestId(context)));
+    }
+
+    @Test
+    void aNewBrokerIsReadyWhenItHasTheSchemas() {
+        registry.register(1, "a");
+        int added = registry.addBroker();
+        var node = script.node(added).node();
+
+        assertTrue(node.isLoadingSchemas());
+        script.await("the broker is ready", () -> !node.isLoadingSchemas());
+        assertEquals(Map.of("a", 1), idsIn(registry.store(added).image()));
+    }
+
+    @Test
+    void aBrokerThatCannotLoadTheSchemasStopsWaiting() {
+        registry.register(1, "a");
+        int added = registry.addBroker();
+        var node = script.node(added).node();
+        script.network().isolate(added);
+
+        assertTrue(node.isLoadingSchemas());
+        script.await("the broker has stopped waiting", () -> !node.isLoadingSchemas());
+    }
+
+    @Test
     void anIdleBrokerSendsFourRequestsAMinute() {
         registry.register(1, "a");
         script.pass(5_000);

@@ -300,6 +300,10 @@ final class SimulatedNode {
         return broker.registryStore().orElseThrow();
     }
 
+    boolean isLoadingSchemas() {
+        return broker.isLoadingSchemas();
+    }
+
     /** Compacts the logs that need it, unless the process cannot run now. */
     void compact() {
         if (isServing() && !process.isPaused()) {

@@ -17,7 +17,7 @@ final class RegistryLimits {
     private static final int MAX_SUBJECT_BYTES = 512;
     private static final int MAX_SETTINGS_CHARS = 1 << 17;
 
-    /** Deleted ones count, because their highest ids are kept. */
+    /** A lookup may search them all. An emptied one counts only towards the heap, with its deleted ids. */
     private static final int MAX_CONTEXTS = 2_000;
 
     private static final Pattern CONTEXT = Pattern.compile("\\.[\\w.-]{0,255}");
@@ -55,10 +55,11 @@ final class RegistryLimits {
             throw RegistryError.NOT_PERMITTED.exception(
                     "A subject may have " + MAX_VERSIONS + " versions. Delete old ones permanently.");
         }
-        var contexts = image.contextsWithIds();
-        if (!subject.isInDefaultContext() && contexts.size() >= MAX_CONTEXTS && !contexts.contains(subject.context())) {
-            throw RegistryError.NOT_PERMITTED.exception(
-                    "A registry may have " + MAX_CONTEXTS + " contexts, including deleted ones.");
+        if (!subject.isInDefaultContext()
+                && image.subjects(subject.wholeContext()).findAny().isEmpty()
+                && image.contextsWithSubjects().count() >= MAX_CONTEXTS) {
+            throw RegistryError.NOT_PERMITTED.exception("A registry may have " + MAX_CONTEXTS
+                    + " contexts with subjects. Delete unused subjects permanently.");
         }
     }
 

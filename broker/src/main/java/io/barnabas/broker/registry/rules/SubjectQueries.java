@@ -123,7 +123,7 @@ public final class SubjectQueries {
     }
 
     private Stream<QualifiedSubject> inAllContexts(String name) {
-        return image.contextsWithIds().stream().map(context -> new QualifiedSubject(context, name));
+        return image.contextsWithSubjects().map(context -> new QualifiedSubject(context, name));
     }
 
     private Optional<StoredVersion> find(QualifiedSubject subject, int number, VersionFilter filter) {

@@ -71,8 +71,7 @@ record EntryTable(
             return null;
         }
         long deletedAt = deletedAt(key, entry);
-        long clearedAt =
-                Math.max(clearedAt(key.subject()), clearedAt(key.subject().wholeContext()));
+        long clearedAt = lastClearedAt(key.subject());
         if (deletedAt < clearedAt) {
             return null;
         }
@@ -91,6 +90,15 @@ record EntryTable(
                 && deletion.offset() > entry.offset()
                 && deletion.fields().integer("version") >= key.number();
         return applies ? deletion.offset() : Long.MAX_VALUE;
+    }
+
+    /** Whether the key has a DELETE_SUBJECT that cannot bring cleared versions back. */
+    boolean isPlainDeletion(RegistryKey key) {
+        return key.type() == KeyType.DELETE_SUBJECT && get(key) != null && lastClearedAt(key.subject()) < 0;
+    }
+
+    private long lastClearedAt(QualifiedSubject subject) {
+        return Math.max(clearedAt(subject), clearedAt(subject.wholeContext()));
     }
 
     private long clearedAt(QualifiedSubject scope) {

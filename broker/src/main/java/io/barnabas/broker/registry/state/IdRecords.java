@@ -2,6 +2,7 @@ package io.barnabas.broker.registry.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 import io.barnabas.broker.registry.state.RegistryKey.KeyType;
 
@@ -32,16 +33,29 @@ public final class IdRecords {
         return image.highestIds.values().stream().filter(id -> id <= limit).reduce(0, Math::max);
     }
 
-    /** Leaves out at least so many ids in every context, also in those that only the lost records knew. */
-    public static List<RegistryRecord> skip(RegistryImage image, int reservedId, long count, GapMarker marker) {
+    /**
+     * Leaves out ids in every context, also in those that only the lost records knew. Each record has the marker, so a
+     * skip that needs several batches goes on where it was.
+     *
+     * @param idsSince how many ids must be left out after the skip with a given marker
+     */
+    public static List<RegistryRecord> skip(
+            RegistryImage image, int reservedId, ToLongFunction<GapMarker> idsSince, GapMarker due) {
+        var applied = markerIn(image);
         var records = new ArrayList<RegistryRecord>();
         for (var context : image.highestIds.keySet()) {
-            records.add(highestIdKey(context).record(mark(image.highestId(context) + count), 0));
+            var key = highestIdKey(context);
+            long count = idsSince.applyAsLong(image.value(key)
+                    .filter(value -> value.has(SERIES))
+                    .map(IdRecords::readMarker)
+                    .orElse(applied));
+            if (count > 0) {
+                records.add(key.record(mark(image.highestId(context) + count, due), 0));
+            }
         }
-        // The marker is last, so that a skip that was cut short is repeated.
-        var floor = mark(Math.max(image.storedId(RegistryKey.ID_FLOOR), reservedId) + count);
-        records.add(
-                RegistryKey.ID_FLOOR.record(floor.with(SERIES, marker.series()).with(GAPS, marker.gaps()), 0));
+        // The floor is last, because its marker says that the skip is complete.
+        long floor = Math.max(image.storedId(RegistryKey.ID_FLOOR), reservedId) + idsSince.applyAsLong(applied);
+        records.add(RegistryKey.ID_FLOOR.record(mark(floor, due), 0));
         return records;
     }
 
@@ -73,5 +87,9 @@ public final class IdRecords {
 
     private static JsonFields mark(long id) {
         return JsonFields.EMPTY.with(StoredEntry.HIGHEST_ID, Math.min(id, Integer.MAX_VALUE));
+    }
+
+    private static JsonFields mark(long id, GapMarker marker) {
+        return mark(id).with(SERIES, marker.series()).with(GAPS, marker.gaps());
     }
 }

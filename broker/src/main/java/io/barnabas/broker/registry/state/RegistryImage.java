@@ -3,6 +3,7 @@ package io.barnabas.broker.registry.state;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -88,17 +89,28 @@ public final class RegistryImage {
         return new RegistryImage(offset + 1, entries, versions, highestIds, vanishedIds);
     }
 
+    /** The versions that may differ once the entry of a key has changed. */
+    List<RegistryKey> affectedBy(RegistryKey key, EntryTable changed) {
+        if (changed.isPlainDeletion(key)) {
+            // A CI job deletes one subject thousands of times, and each start replays that.
+            int last = changed.get(key).fields().integer("version");
+            return versions(key.subject()).values().stream()
+                    .filter(version -> version.isLive() || version.version() > last)
+                    .map(StoredVersion::key)
+                    .toList();
+        }
+        return switch (key.type()) {
+            case SCHEMA -> List.of(key);
+            case DELETE_SUBJECT, CLEAR_SUBJECT ->
+                changed.keys(KeyType.SCHEMA, key.subject()).toList();
+            default -> List.of();
+        };
+    }
+
     private RegistryImage with(long offset, RegistryKey key, EntryTable changed) {
-        List<RegistryKey> affected =
-                switch (key.type()) {
-                    case SCHEMA -> List.of(key);
-                    case DELETE_SUBJECT, CLEAR_SUBJECT ->
-                        changed.keys(KeyType.SCHEMA, key.subject()).toList();
-                    default -> List.of();
-                };
         var table = versions;
         var vanished = vanishedIds.minus(key);
-        for (var each : affected) {
+        for (var each : affectedBy(key, changed)) {
             var before = table.of(each.subject()).get(each.number());
             var after = changed.effectiveVersion(each);
             table = table.with(each, after);
@@ -155,11 +167,18 @@ public final class RegistryImage {
     public List<String> contexts() {
         var contexts = new TreeSet<>(Set.of(QualifiedSubject.DEFAULT_CONTEXT));
         entries.keys(KeyType.CONTEXT).forEach(key -> contexts.add(key.subject().context()));
-        highestIds.keySet().stream()
-                .filter(context ->
-                        subjects(QualifiedSubject.ofContext(context)).findAny().isPresent())
-                .forEach(contexts::add);
+        contextsWithSubjects().forEach(contexts::add);
         return List.copyOf(contexts);
+    }
+
+    /** The contexts that have a live or soft-deleted version, sorted. It visits one subject of each. */
+    public Stream<String> contextsWithSubjects() {
+        var subjects = versions.bySubject();
+        return Stream.iterate(
+                        subjects.ceilingKey(QualifiedSubject.DEFAULTS),
+                        Objects::nonNull,
+                        first -> subjects.ceilingKey(QualifiedSubject.ofContext(first.context() + Character.MIN_VALUE)))
+                .map(QualifiedSubject::context);
     }
 
     /** The contexts that have ever given out an id, sorted, with the deleted ones. */

@@ -1,6 +1,8 @@
 package io.barnabas.broker.registry.store;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 import io.barnabas.broker.registry.state.IdRecords;
 import io.barnabas.broker.registry.state.RegistryRecord;
@@ -28,20 +30,17 @@ final class DecisionBatch {
         var batch = new DecisionBatch(base, nowMs);
         var image = base.log().image();
         var ownership = base.leader().ownership();
-        var applied = IdRecords.markerIn(image);
         var due = new IdRecords.GapMarker(ownership.gapSeries().toString(), ownership.gaps());
-        long count = ownership.idsToSkip(
+        ToLongFunction<IdRecords.GapMarker> idsSince = applied -> ownership.idsToSkip(
                 due.series().equals(applied.series()) ? ownership.gapSeries() : null, applied.gaps());
-        if (ownership.isOurs() && count > 0) {
-            for (var record : IdRecords.preserve(image)) {
+        if (ownership.isOurs() && idsSince.applyAsLong(IdRecords.markerIn(image)) > 0) {
+            var records = new ArrayList<>(IdRecords.preserve(image));
+            records.addAll(IdRecords.skip(image, ownership.reservedId(), idsSince, due));
+            for (var record : records) {
                 if (!batch.isEmpty() && !batch.hasRoomFor(List.of(record))) {
                     return batch;
                 }
                 batch.add(List.of(record));
-            }
-            var skip = IdRecords.skip(image, ownership.reservedId(), count, due);
-            if (batch.isEmpty() || batch.hasRoomFor(skip)) {
-                batch.add(skip);
             }
         }
         return batch;

@@ -81,6 +81,18 @@ final class SchemaLogFollower {
         return call.result;
     }
 
+    /** Runs the action once the log is read, or once an attempt to catch up has ended without progress. */
+    void afterLoading(Runnable action) {
+        long offsetBefore = log.offset();
+        loop.after(current(), (current, failure) -> {
+            if (failure != null && log.offset() > offsetBefore) {
+                afterLoading(action);
+            } else {
+                action.run();
+            }
+        });
+    }
+
     private static void fail(CatchUpCall call, String why) {
         call.result.completeExceptionally(new RegistryStoreException(
                 Reason.NO_LEADER, "This broker cannot tell whether its schemas are up to date. " + why));

@@ -1,6 +1,7 @@
 package io.barnabas.broker.registry.store;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -38,6 +39,17 @@ public final class TopicRegistryStore implements RegistryStore, AutoCloseable {
     /** Must be called when this broker shows new metadata. */
     public void metadataChanged() {
         loop.execute(follower::metadataChanged);
+    }
+
+    /** Completes when the stored schemas are loaded, or when the loading is stuck. It never fails. */
+    public CompletionStage<Void> loaded() {
+        var loaded = new CompletableFuture<Void>();
+        if (client.leader().hasTopic()) {
+            loop.execute(() -> follower.afterLoading(() -> loaded.complete(null)));
+        } else {
+            loaded.complete(null);
+        }
+        return loaded;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.registry.store.RegistryRoom;
+import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.StateBudget;
 import org.junit.jupiter.api.Test;
@@ -112,5 +113,32 @@ class RegistryLimitsTest {
                 DELETE /subjects/a?permanent=true
                 """);
         small.as("bob", "WRITE:b").expect("POST /subjects/b/versions $LONG");
+    }
+
+    @Test
+    void aContextWithoutSubjectsMakesRoomForAnother() {
+        IntStream.rangeClosed(1, 2_000).forEach(i -> registry.stored(":.c" + i + ":a", 1, 7, "'schema':$INT"));
+        registry.expect("""
+                DELETE /subjects/:.c1:a
+                POST /subjects/:.new:a/versions $INT -> error 42205 2000 contexts
+                DELETE /subjects/:.c1:a?permanent=true
+                POST /subjects/:.new:a/versions $INT -> {'id':1}
+                POST /subjects/:.c1:a/versions $LONG -> error 42205 2000 contexts
+                DELETE /subjects/:.new:a
+                DELETE /subjects/:.new:a?permanent=true
+                POST /subjects/:.c1:a/versions $LONG -> {'id':8}
+                """);
+    }
+
+    @Test
+    void aListThatIsTooLargeCanBeReadInParts() {
+        int count = 5;
+        registry.define("WIDE", "'int'" + " ".repeat((int) (HeapShare.RESPONSE.bytes() / 4 / (count - 1))));
+        IntStream.rangeClosed(1, count).forEach(i -> registry.stored("a", i, i, "'schema':$WIDE"));
+        registry.expect("""
+                GET /schemas -> error 42209 'offset' and 'limit'
+                GET /schemas?offset=3&limit=1 -> [{'id':4}]
+                GET /subjects -> ['a']
+                """);
     }
 }

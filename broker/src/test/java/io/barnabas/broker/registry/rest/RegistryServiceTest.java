@@ -2,6 +2,7 @@ package io.barnabas.broker.registry.rest;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+
 import io.barnabas.broker.registry.store.RegistryStoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,10 +105,11 @@ class RegistryServiceTest {
     @Test
     void aWriteThatOthersKeepOvertakingEndsWithoutBeingStored() {
         registry.expect("POST /subjects/a/versions $INT");
-        IntStream.rangeClosed(2, 10).forEach(i -> store.races.add(() -> {
-            registry.define("NEXT", "{'type':'int','n':" + i + "}").stored("a", i, i, "'schema':$NEXT");
-            registry.nowNanos += TimeUnit.SECONDS.toNanos(11);
-        }));
+        IntStream.rangeClosed(2, 10)
+                .forEach(i -> store.races.add(() -> {
+                    registry.define("NEXT", "{'type':'int','n':" + i + "}").stored("a", i, i, "'schema':$NEXT");
+                    registry.nowNanos += TimeUnit.SECONDS.toNanos(11);
+                }));
         registry.expect("""
                 POST /subjects/a/versions $LONG -> error 50002 Nothing was stored
                 GET /subjects/a/versions -> [1,2,3,4]

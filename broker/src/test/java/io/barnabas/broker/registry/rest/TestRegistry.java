@@ -40,7 +40,6 @@ final class TestRegistry {
     private final Map<String, String> texts = new HashMap<>();
     private final HttpRoutes routes = new HttpRoutes(HttpReply::text);
     private RegistryCaller caller = RegistryCaller.trusted(Runnable::run);
-    
 
     private record GrantedPermissions(List<String> grants) implements RegistryPermissions {
         @Override

@@ -143,11 +143,41 @@ class RegistryImageTest {
     @Test
     void skippedIdsHoldInContextsThatNobodyKnows() {
         append(KEY, "{'id':5,'schema':'x'}");
-        log.addAll(IdRecords.skip(image(), 0, 10_000, new IdRecords.GapMarker("s", 1)));
-        log.addAll(IdRecords.skip(image(), 0, 10_000, new IdRecords.GapMarker("s", 2)));
+        log.addAll(skipUpTo(1));
+        log.addAll(skipUpTo(2));
         assertEquals(20_005, compacted().highestId("."));
         assertEquals(20_000, compacted().highestId(".lost"));
         assertEquals(new IdRecords.GapMarker("s", 2), IdRecords.markerIn(compacted()));
+    }
+
+    private List<RegistryRecord> skipUpTo(int gaps) {
+        return IdRecords.skip(
+                image(), 0, applied -> 10_000L * (gaps - applied.gaps()), new IdRecords.GapMarker("s", gaps));
+    }
+
+    @Test
+    void aSkipThatWasCutShortCountsEachGapOnce() {
+        append(KEY, "{'id':5,'schema':'x'}");
+        append(KEY.replace("'u'", "':.c:u'"), "{'id':6,'schema':'x'}");
+        log.add(skipUpTo(1).get(0));
+        log.addAll(skipUpTo(2));
+
+        assertEquals(20_005, compacted().highestId("."));
+        assertEquals(20_006, compacted().highestId(".c"));
+    }
+
+    @Test
+    void deletingASubjectAgainConcernsOnlyItsNewVersions() {
+        for (int number = 1; number <= 3; number++) {
+            append(DELETE, "{'version':" + (number - 1) + "}");
+            append(KEY.replace("'version':1", "'version':" + number), "{'id':1,'schema':'x'}");
+        }
+        var before = image();
+        append(DELETE, "{'version':3}");
+
+        assertEquals(
+                List.of(RegistryKey.ofVersion(SUBJECT, 3)),
+                before.affectedBy(KeyType.DELETE_SUBJECT.of(SUBJECT), image().entries));
     }
 
     @Test

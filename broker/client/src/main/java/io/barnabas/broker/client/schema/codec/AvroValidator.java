@@ -1,8 +1,8 @@
 package io.barnabas.broker.client.schema.codec;
 
-import java.util.regex.Pattern;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.barnabas.broker.client.schema.CheckBudget;
@@ -45,12 +45,14 @@ final class AvroValidator {
 
     private void validateNamed(Schema type, int depth) {
         validateName(type.getName(), type);
-if (type.getNamespace() != null) {
-for (var part : type.getNamespace().split("\\.", -1)) {
-if (!NAMESPACE_PART.matcher(part).matches()) {
-throw new SchemaException("The schema is invalid: the part \"" + part + "\" of the namespace of " + type.getFullName()
-+ " must consist of letters, digits, underscores and hyphens.");
-}}}
+        if (type.getNamespace() != null) {
+            for (var part : type.getNamespace().split("\\.", -1)) {
+                if (!NAMESPACE_PART.matcher(part).matches()) {
+                    throw new SchemaException("The schema is invalid: the part \"" + part + "\" of the namespace of "
+                            + type.getFullName() + " must consist of letters, digits, underscores and hyphens.");
+                }
+            }
+        }
         if (type.getType() == Schema.Type.ENUM) {
             type.getEnumSymbols().forEach(symbol -> validateName(symbol, type));
         } else if (type.getType() == Schema.Type.RECORD) {
