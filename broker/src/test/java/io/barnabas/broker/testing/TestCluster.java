@@ -114,10 +114,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts a further node, which is a broker only. */
     public TestBroker addBroker(int id) throws Exception {
+        return addBroker(id, Map.of());
+    }
+
+    public TestBroker addBroker(int id, Map<String, String> ownSettings) throws Exception {
         if (!Files.exists(directory(id))) {
             DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());
         }
         var settings = new LinkedHashMap<>(overrides);
+        settings.putAll(ownSettings);
         settings.put("process.roles", "broker");
         settings.put("node.id", Integer.toString(id));
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0");

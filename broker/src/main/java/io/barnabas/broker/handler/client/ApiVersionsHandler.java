@@ -17,6 +17,7 @@ import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.metadata.image.SchemaTopicImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
@@ -128,12 +129,10 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
         }
         var response = new ApiVersionsResponse();
         boolean isOurs = request.clientSoftwareName().startsWith(Peers.SOFTWARE_NAME);
-        // Clients of a broker see only Kafka's APIs. Our commands also see whether it has a schema registry.
+        // Clients of a broker see only Kafka's APIs.
         boolean hidesOwn = checksClients && !request.clientSoftwareName().equals(Peers.SOFTWARE_NAME);
         for (Handler<?> handler : handlers.get()) {
-            if (hidesOwn
-                    && handler.api().id() >= FIRST_OWN_KEY
-                    && !(isOurs && handler.api() == ApiKey.SCHEMA_REGISTRY_CALL)) {
+            if (hidesOwn && handler.api().id() >= FIRST_OWN_KEY && !(isOurs && isListedForCommands(handler.api()))) {
                 continue;
             }
             response.apiKeys()
@@ -148,6 +147,19 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
             features.describe(response, context.apiVersion() < 4, isOurs);
         }
         return response;
+    }
+
+    /**
+     * These tell our commands whether this broker has a registry, whether the cluster has schemas, and whether the
+     * built-in registry writes them. The last two also hold while no broker with a registry is running.
+     */
+    private boolean isListedForCommands(ApiKey api) {
+        return switch (api) {
+            case SCHEMA_REGISTRY_CALL -> true;
+            case READ_SCHEMA_LOG -> cluster.image().topics().byName(SchemaTopicImage.NAME) != null;
+            case APPEND_SCHEMA_LOG -> cluster.image().schemaTopic().isOurs();
+            default -> false;
+        };
     }
 
     /**

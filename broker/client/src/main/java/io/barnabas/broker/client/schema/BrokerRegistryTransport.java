@@ -28,7 +28,14 @@ final class BrokerRegistryTransport implements RegistryTransport {
         this.client = client;
     }
 
-    boolean isAtConnectedBroker() {
+    /** A broker lists AppendSchemaLog if the built-in registry writes _schemas, and ReadSchemaLog if that exists. */
+    boolean isInUse() {
+        return isAtConnectedBroker()
+                || client.supports(ApiKey.APPEND_SCHEMA_LOG, 0)
+                || (client.supports(ApiKey.READ_SCHEMA_LOG, 0) && locate());
+    }
+
+    private boolean isAtConnectedBroker() {
         return hasRegistry(client.versionsOfAny());
     }
 
@@ -57,7 +64,10 @@ final class BrokerRegistryTransport implements RegistryTransport {
         try {
             if (!locate()) {
                 throw new IOException(
-                        "No broker that answers has a schema registry. Set schema.registry.listeners on the brokers, or give --schema-registry URL.");
+                        "No broker that answers has a schema registry. Start one with --schema-registry or schema.registry.listeners"
+                                + (client.supports(ApiKey.APPEND_SCHEMA_LOG, 0)
+                                        ? ", or run \"barnabas schema release\" if the cluster no longer uses its schemas."
+                                        : ", or name another registry with --schema-registry URL."));
             }
             SchemaRegistryCallResponse response =
                     otherBroker.isPresent() ? client.ask(otherBroker.get(), request) : client.ask(request);

@@ -38,9 +38,12 @@ public final class RegistryClient implements AutoCloseable {
         lookupLimits = CallLimits.of(TIMEOUT_MS, BUILT_IN_ANSWER_BYTES);
     }
 
-    /** Whether the broker to which a client is connected has the built-in registry. This costs no request. */
-    public static boolean isAtConnectedBroker(Client cluster) {
-        return new BrokerRegistryTransport(cluster).isAtConnectedBroker();
+    /**
+     * Whether the built-in registry may have subjects, even if its brokers are down. This costs no request in a cluster
+     * without the topic {@code _schemas}.
+     */
+    public static boolean isBuiltInUsed(Client cluster) {
+        return new BrokerRegistryTransport(cluster).isInUse();
     }
 
     public static boolean isAtAnyBroker(Client cluster) {

@@ -28,7 +28,7 @@ record RegistryChoice(Call call) {
 
     /** A client file that names another registry may mean other schemas by the same ids. */
     boolean impliesBuiltIn() {
-        return !call.has(OPTION) && ofClientFile().isEmpty() && RegistryClient.isAtConnectedBroker(call.client());
+        return !call.has(OPTION) && ofClientFile().isEmpty() && RegistryClient.isBuiltInUsed(call.client());
     }
 
     SubjectAdmin admin() {

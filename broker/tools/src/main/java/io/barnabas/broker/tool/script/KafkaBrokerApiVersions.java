@@ -42,7 +42,7 @@ final class KafkaBrokerApiVersions implements Script {
                     + " isFenced: false) -> ");
             try {
                 out.println(describe(client.versions(node.brokerId()).apiKeys().stream()
-                        .filter(api -> api.apiKey() != ApiKey.SCHEMA_REGISTRY_CALL.id())
+                        .filter(api -> api.apiKey() < FIRST_OWN_KEY)
                         .toList()));
             } catch (ApiException e) {
                 out.println("ERROR: " + e.getMessage());
