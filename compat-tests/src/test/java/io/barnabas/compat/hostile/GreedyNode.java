@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.differential.Session;
+import io.barnabas.compat.releases.Build;
+import io.barnabas.storage.testing.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -77,6 +79,14 @@ final class GreedyNode implements AutoCloseable {
         broker = new ChildBroker(Product.BARNABAS, home, settings, List.of("-Xmx128m", "-Xlog:gc:file=gc-%p.log"));
         var release = System.getProperty("greedy.release");
         broker.install(release == null ? null : Path.of(release));
+    }
+
+    /** Returns the registry's port. Only the distribution has the libraries for schemas. */
+    int enableRegistry() throws IOException {
+        int port = FreePorts.take(1).get(0);
+        broker.install(Build.in(Build.SOURCES).distribution());
+        broker.configure(Map.of("schema.registry.listeners", "http://127.0.0.1:" + port));
+        return port;
     }
 
     /** Starts the node for the first time. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,6 +83,8 @@ import io.barnabas.protocol.message.RaftMessageRequest;
 import io.barnabas.protocol.message.ReadSchemaLogRequest;
 import io.barnabas.protocol.message.ReplicaLogEndsRequest;
 import io.barnabas.protocol.message.RestoreTopicRequest;
+import io.barnabas.protocol.message.SchemaRegistryCallRequest;
+import io.barnabas.protocol.message.SchemaRegistryCallResponse;
 import io.barnabas.protocol.message.SchemaTopicRequest;
 import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.message.StopMirrorRequest;
@@ -108,6 +111,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static io.barnabas.broker.security.acl.GuardedNodes.ADMIN;
 import static io.barnabas.broker.security.acl.GuardedNodes.SECRET;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -145,6 +149,7 @@ class EnforcedAclsIT {
                         "plugin.credentials")
                 .collect(Collectors.toMap(key -> key, key -> SECRET.repeat(6)));
         var users = List.of(
+                "registrar",
                 "schemas-DESCRIBE",
                 "schemas-ALTER_CONFIGS",
                 "schemas-CLUSTER_ACTION",
@@ -162,7 +167,9 @@ class EnforcedAclsIT {
                 "former",
                 "bystander",
                 "mover");
-        nodes = new GuardedNodes(home, users, secrets);
+        var settings = new HashMap<>(secrets);
+        settings.put("schema.registry.listeners", "http://127.0.0.1:0");
+        nodes = new GuardedNodes(home, users, settings);
         nodes.startAll();
         for (var name : List.of(TOPIC, HIDDEN)) {
             var topic = new CreateTopicsRequest.CreatableTopic()
@@ -643,6 +650,41 @@ class EnforcedAclsIT {
                                     .errorCode()
                             == 0);
         }
+    }
+
+    @Test
+    void everyBrokerAppliesTheCallersAclsToTheRegistry() throws Exception {
+        allow("registrar", AclOperation.WRITE, ResourceType.TOPIC, TOPIC);
+        var versions = "/subjects/" + TOPIC + "-value/versions";
+        for (int id : GuardedNodes.IDS) {
+            var schema = "{\"schema\":\"{\\\"type\\\":\\\"int\\\",\\\"node\\\":" + id + "}\"}";
+            assertEquals(
+                    403, callRegistry("nobody", id, "POST", versions, schema).status());
+            Wait.until(
+                    "a schema",
+                    PATIENCE,
+                    () -> callRegistry("registrar", id, "POST", versions, schema)
+                                    .status()
+                            == 200);
+            assertEquals(
+                    200,
+                    callRegistry("registrar", id, "GET", "/schemas/ids/1", "").status());
+            assertEquals(
+                    403,
+                    callRegistry("registrar", id, "DELETE", versions + "/1", "").status());
+            assertEquals(
+                    403, callRegistry("nobody", id, "GET", "/schemas/ids/1", "").status());
+            assertEquals(
+                    "[]",
+                    new String(callRegistry("nobody", id, "GET", "/schemas", "").body(), UTF_8));
+        }
+    }
+
+    private static SchemaRegistryCallResponse callRegistry(
+            String user, int node, String method, String target, String body) throws IOException {
+        var request =
+                new SchemaRegistryCallRequest().method(method).target(target).body(body.getBytes(UTF_8));
+        return ask(user, nodes.brokerPort(node), request, 0);
     }
 
     @Test
