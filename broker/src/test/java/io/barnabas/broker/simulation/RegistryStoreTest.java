@@ -259,6 +259,22 @@ class RegistryStoreTest {
     }
 
     @Test
+    void theIdsOfALostOnlyReplicaAreNotUsedAgain() {
+        int lost = registry.register(1, "lost");
+        registry.run(SingleRequest.reassign(cluster, PARTITION, List.of(1)));
+        script.await("one replica is left", () -> registry.partition().replicas().equals(List.of(1)));
+        // The second loss also takes the record of the first skip.
+        for (int loss = 1; loss <= 2; loss++) {
+            cluster.takeDown(script.node(1), Crash.NEW_DISK);
+            script.node(1).start();
+            script.await("the replica is back", () -> script.isServing(1));
+            int id = registry.register(2, "after" + loss);
+            assertTrue(id > lost, id + " after " + lost);
+            lost = id;
+        }
+    }
+
+    @Test
     void aNewTopicHasNeitherTheSchemasNorTheIdsOfTheOldOne() {
         registry.register(1, "old");
         registry.ask(SchemaTopicAction.RELEASE);
