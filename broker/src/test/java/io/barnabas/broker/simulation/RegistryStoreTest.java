@@ -262,7 +262,8 @@ class RegistryStoreTest {
     void theIdsOfALostOnlyReplicaAreNotUsedAgain() {
         int lost = registry.register(1, "lost");
         registry.run(SingleRequest.reassign(cluster, PARTITION, List.of(1)));
-        script.await("one replica is left", () -> registry.partition().replicas().equals(List.of(1)));
+        script.await(
+                "one replica is left", () -> registry.partition().replicas().equals(List.of(1)));
         // The second loss also takes the record of the first skip.
         for (int loss = 1; loss <= 2; loss++) {
             cluster.takeDown(script.node(1), Crash.NEW_DISK);
@@ -350,6 +351,21 @@ class RegistryStoreTest {
 
         assertTrue(node.isLoadingSchemas());
         script.await("the broker has stopped waiting", () -> !node.isLoadingSchemas());
+    }
+
+    @Test
+    void aReadWaitsWhileALongLoadMakesProgress() {
+        registry.register(1, "first");
+        registry.run(SingleRequest.configure(cluster, SchemaTopic.NAME, "segment.ms", "1"));
+        int loading = registry.addBroker();
+        script.network().isolate(loading);
+        IntStream.range(0, 50).forEach(i -> registry.register(1, "s" + i));
+        script.node(loading).node().process().slowDown(true);
+        script.network().heal();
+        long askedMs = cluster.events().nowMs();
+
+        assertEquals(51, registry.currentIds(loading).size());
+        assertTrue(cluster.events().nowMs() - askedMs > 10_000, "The load must outlast the usual timeout");
     }
 
     @Test

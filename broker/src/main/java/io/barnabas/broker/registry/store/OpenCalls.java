@@ -21,7 +21,7 @@ final class OpenCalls {
         this.timer = timer;
     }
 
-    /** Runs {@code abort}, which must complete the call, if that takes too long. */
+    /** Runs {@code abort}, which must complete the call or add it again, if that takes too long. */
     void add(CompletionStage<?> call, Runnable abort) {
         if (!admit(abort)) {
             abort.run();

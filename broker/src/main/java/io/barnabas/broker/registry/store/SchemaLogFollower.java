@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 import io.barnabas.broker.registry.state.RegistryImage;
@@ -26,12 +27,14 @@ final class SchemaLogFollower {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaLogFollower.class);
     private static final long RETRY_MS = 50;
     private static final long IDLE_RETRY_MS = 1_000;
+    private static final int LOAD_EXTENSIONS = 5;
     private static final String SLOW_LEADER = "The leader of _schemas has not sent all records in time.";
 
     private final SchemaLogClient client;
     private final RegistryLoop loop;
     private final OpenCalls calls;
     private final BiConsumer<RegistryImage, RegistryImage> onChange;
+    private final AtomicLong loadedChunks = new AtomicLong();
     private final List<CatchUpCall> unconfirmed = new ArrayList<>();
     private final List<CatchUpCall> confirmed = new ArrayList<>();
 
@@ -73,7 +76,7 @@ final class SchemaLogFollower {
     /** Any thread. */
     CompletionStage<CurrentLog> current() {
         var call = new CatchUpCall();
-        calls.add(call.result, () -> fail(call, call.isConfirmed ? obstacle : "No active controller has answered."));
+        limit(call, LOAD_EXTENSIONS);
         loop.execute(() -> {
             unconfirmed.add(call);
             confirm();
@@ -89,6 +92,18 @@ final class SchemaLogFollower {
                 afterLoading(action);
             } else {
                 action.run();
+            }
+        });
+    }
+
+    /** A call gets more time while a large log is being loaded, as after a restart. */
+    private void limit(CatchUpCall call, int extensions) {
+        long chunksBefore = loadedChunks.get();
+        calls.add(call.result, () -> {
+            if (extensions > 0 && loadedChunks.get() > chunksBefore) {
+                limit(call, extensions - 1);
+            } else {
+                fail(call, call.isConfirmed ? obstacle : "No active controller has answered.");
             }
         });
     }
@@ -220,6 +235,7 @@ final class SchemaLogFollower {
         obstacle = SLOW_LEADER;
         if (log.offset() < response.stableOffset()) {
             // A part of a compacted log is no state that the registry ever had.
+            loadedChunks.incrementAndGet();
             read();
             return;
         }
