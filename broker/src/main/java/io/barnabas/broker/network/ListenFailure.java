@@ -15,7 +15,10 @@ public final class ListenFailure {
         var words = String.valueOf(cause.getMessage());
         var address = host.isEmpty() ? "port " + port : host + ":" + port;
         if (words.contains("Address already in use")) {
-            return "Port " + port + " is taken (Address already in use). Another broker, perhaps Apache Kafka, may be"
+            var suspect = key.equals("schema.registry.listeners")
+                    ? "Another schema registry or web server"
+                    : "Another broker, perhaps Apache Kafka,";
+            return "Port " + port + " is taken (Address already in use). " + suspect + " may be"
                     + " running: `ss -ltnp | grep :" + port + "` shows the process. Stop it, or change " + key
                     + " (for a second `bin/barnabas start`: --port and --data)";
         }

@@ -46,6 +46,8 @@ class SchemaGuideIT {
                     "version 1 of money",
                     "version 1 of refunds-value");
             assertHas(guide.run("schema delete"), "Deleted all 2 versions", "{\"id\":7}");
+            assertHas(guide.run("--secure"), "registry is at https://", "Registered version 1 of orders-value");
+            guide.run("cluster stop");
             guide.assertComplete();
         }
     }

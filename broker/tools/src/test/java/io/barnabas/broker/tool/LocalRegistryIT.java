@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The option --schema-registry of the quick start and of a local cluster. No command is told the registry's URL. */
@@ -102,7 +103,9 @@ class LocalRegistryIT {
     private static List<String> urlsIn(String output) {
         var line = Pattern.compile("(?m)^The schema registry is at (.*)").matcher(output);
         assertTrue(line.find(), output);
-        return List.of(line.group(1).split(",", -1));
+        var urls = List.of(line.group(1).split(",", -1));
+        assertFalse(line.find(), output);
+        return urls;
     }
 
     private String barnabas(String words) throws Exception {

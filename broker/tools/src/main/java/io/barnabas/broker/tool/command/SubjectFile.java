@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.schema.SchemaDefinition;
 import io.barnabas.broker.client.schema.SchemaSource;
 import io.barnabas.broker.client.schema.SchemaType;
@@ -76,7 +78,7 @@ record SubjectFile(String subject, String file) {
         if (text.length() > SchemaSource.MAX_CHARS) {
             throw new IOException("A schema may have " + SchemaSource.MAX_CHARS + " characters.");
         }
-        var type = type(call);
+        var type = type(call, text);
         var used = references.stream()
                 .filter(reference -> call.words().size() == 1
                         || (!reference.subject().equals(subject) && names(type, text, reference.name())))
@@ -94,11 +96,23 @@ record SubjectFile(String subject, String file) {
                 .find();
     }
 
-    private SchemaType type(Call call) throws IOException {
+    /** Avro is often kept in .json files, and no JSON Schema has one of its named types. */
+    private static boolean isNamedAvroType(String text) {
+        try {
+            return JSON.std.anyFrom(text) instanceof Map<?, ?> schema
+                    && schema.get("type") instanceof String type
+                    && List.of("record", "enum", "fixed").contains(type);
+        } catch (IOException e) {
+            // The registry says what is wrong with the text.
+            return false;
+        }
+    }
+
+    private SchemaType type(Call call, String text) throws IOException {
         return switch (call.value(TYPE).orElse(part(file, 2)).toLowerCase(Locale.ROOT)) {
             case "avro", "avsc" -> SchemaType.AVRO;
             case "protobuf", "proto" -> SchemaType.PROTOBUF;
-            case "json" -> SchemaType.JSON;
+            case "json" -> !call.has(TYPE) && isNamedAvroType(text) ? SchemaType.AVRO : SchemaType.JSON;
             default ->
                 throw new IOException("The type of " + Table.visible(file) + " is unknown. Give --" + TYPE
                         + " avro, protobuf or json.");

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -141,8 +142,12 @@ public final class BackgroundBroker {
             throws IOException, InterruptedException {
         var state = watch(warnings, waitsForController);
         log.takeWarnings().forEach(warnings);
-        return "The broker is " + state + ". Process: " + process.pid() + ". Log: " + file
-                + log.registry().map("\n"::concat).orElse("");
+        return "The broker is " + state + ". Process: " + process.pid() + ". Log: " + file;
+    }
+
+    /** The sentence with the URLs of its schema registry, once {@link #await} has seen it. */
+    Optional<String> registrySentence() {
+        return log.registry();
     }
 
     private String watch(Consumer<String> warnings, boolean waitsForController)

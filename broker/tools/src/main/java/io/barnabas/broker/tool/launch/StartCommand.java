@@ -90,6 +90,7 @@ public final class StartCommand {
             daemon.linkOutputIn(call.home().resolve("logs"));
         }
         call.out().println(daemon.await(call.err()::println, false));
+        daemon.registrySentence().ifPresent(call.out()::println);
         return 0;
     }
 }

@@ -143,6 +143,17 @@ class SchemaCommandsIT {
     }
 
     @Test
+    void anAvroRecordMayBeInAJsonFile() throws IOException {
+        var register = "schema register " + Files.copy(avro("named", ID), dir.resolve("named.json"));
+
+        run(1, register + " --type json", "invalid");
+        run(0, register);
+        run(0, "schema show named", "Its type is AVRO");
+        run(0, "schema register " + file("nested.json", "{'const':{'type':'record'}}"));
+        run(0, "schema show nested", "Its type is JSON");
+    }
+
+    @Test
     void eachFileGetsTheReferencesThatItNames() throws IOException {
         var money = file("money.avsc", "{'type':'fixed','name':'shop.Money','size':8}");
         var bill = file("bill.avsc", "{'type':'record','name':'shop.Bill','fields':[{'name':'sum','type':'Money'}]}");
