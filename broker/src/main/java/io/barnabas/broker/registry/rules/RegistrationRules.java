@@ -39,7 +39,7 @@ public final class RegistrationRules {
             return RegistryDecision.unchanged(existing.get());
         }
         var change = view.changeOf(subject);
-        RegistryLimits.requireRoomForVersion(image, subject);
+        RegistryLimits.requireRoomForVersion(view, subject);
         if (SubjectMode.inForce(image, subject) == SubjectMode.IMPORT) {
             var version = imported(schema, request);
             change.add(version);

@@ -4,10 +4,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.client.schema.SchemaSource;
+import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.registry.state.JsonFields;
 import io.barnabas.broker.registry.state.QualifiedSubject;
 import io.barnabas.broker.registry.state.RegistryError;
 import io.barnabas.broker.registry.state.RegistryImage;
+import io.barnabas.protocol.acl.AclOperation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -45,7 +47,8 @@ final class RegistryLimits {
         }
     }
 
-    static void requireRoomForVersion(RegistryImage image, QualifiedSubject subject) {
+    static void requireRoomForVersion(RegistryView view, QualifiedSubject subject) {
+        var image = view.image();
         requireName(image, subject);
         if (subject.isContext() || subject.wholeContext().equals(QualifiedSubject.GLOBAL)) {
             throw RegistryError.INVALID_SUBJECT.exception(
@@ -56,10 +59,26 @@ final class RegistryLimits {
                     "A subject may have " + MAX_VERSIONS + " versions. Delete old ones permanently.");
         }
         if (!subject.isInDefaultContext()
-                && image.subjects(subject.wholeContext()).findAny().isEmpty()
-                && image.contextsWithSubjects().count() >= MAX_CONTEXTS) {
+                && image.subjects(subject.wholeContext()).findAny().isEmpty()) {
+            requireRoomForContext(view);
+        }
+    }
+
+    /** WRITE on one topic holds in every context, so a user gets only three quarters of what the others leave. */
+    private static void requireRoomForContext(RegistryView view) {
+        var contexts = view.image().contextsWithSubjects().toList();
+        if (contexts.size() >= MAX_CONTEXTS) {
             throw RegistryError.NOT_PERMITTED.exception("A registry may have " + MAX_CONTEXTS
                     + " contexts with subjects. Delete unused subjects permanently.");
+        }
+        int owner = StateOwners.of(view.principal());
+        long own = contexts.stream()
+                .filter(context -> view.image().ownerOf(context) == owner)
+                .count();
+        if (4 * own >= 3 * (MAX_CONTEXTS - contexts.size() + own)
+                && !view.permissions().allowsOnCluster(AclOperation.ALTER_CONFIGS, false)) {
+            throw RegistryError.NOT_PERMITTED.exception("You have subjects in " + own
+                    + " contexts, which is your share. Delete unused subjects permanently.");
         }
     }
 

@@ -181,6 +181,15 @@ public final class RegistryImage {
                 .map(QualifiedSubject::context);
     }
 
+    /** For whom a context with subjects counts: the owner of its first subject's first version. */
+    public int ownerOf(String context) {
+        var first = versions.bySubject()
+                .ceilingEntry(QualifiedSubject.ofContext(context))
+                .getValue()
+                .firstEntry();
+        return entries.get(first.getValue().key()).owner();
+    }
+
     /** The contexts that have ever given out an id, sorted, with the deleted ones. */
     public Set<String> contextsWithIds() {
         return highestIds.keySet();

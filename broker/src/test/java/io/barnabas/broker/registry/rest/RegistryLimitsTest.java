@@ -98,6 +98,19 @@ class RegistryLimitsTest {
     }
 
     @Test
+    void theProducerOfOneTopicCannotTakeAllContexts() {
+        var fields = "'schema':$INT,'barnabasOwner':" + StateOwners.of("User:ann");
+        IntStream.range(1, 1_500).forEach(i -> registry.stored(":.c" + i + ":a", 1, 1, fields));
+        registry.as("ann", "WRITE:a").expect("""
+                POST /subjects/:.last:a/versions $INT
+                POST /subjects/:.more:a/versions $INT -> error 42205 your share
+                POST /subjects/:.last:a/versions $LONG
+                """);
+        registry.as("bob", "WRITE:b").expect("POST /subjects/:.bob:b/versions $INT");
+        registry.as("ann", "WRITE:a", "ALTER_CONFIGS").expect("POST /subjects/:.more:a/versions $INT");
+    }
+
+    @Test
     void aUserThatFillsTheHeapStopsOnlyItself() {
         var room = new RegistryRoom(new StateBudget(() -> 1L << 40), Clock.SYSTEM);
         var small = new TestRegistry(room).as("ann", "WRITE:a", "DELETE:a", "ALTER_CONFIGS:a");
