@@ -33,7 +33,10 @@ final class HttpSeats {
     /** What is left of the grace during that time on a port for applications. */
     private static final long SHORT_GRACE_NANOS = WITHOUT_GRACE_NANOS / 2;
 
-    private static final long LOOK_AGAIN_MS = 20;
+    /** The grace of waiting requests while no other user is connected. A cold broker can take so long for a crowd. */
+private static final long UNCONTESTED_GRACE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+private static final long LOOK_AGAIN_MS = 20;
 
     private final HttpLimits limits;
     private final LongSupplier nanoTime;
@@ -41,6 +44,7 @@ final class HttpSeats {
     private final Set<Seat> taken = new LinkedHashSet<>();
     private final Map<String, Integer> counts = new HashMap<>();
     private String floodingHolder;
+private Phase floodingPhase;
     private long floodSeenNanos;
     private boolean isClosed;
 
@@ -62,6 +66,7 @@ final class HttpSeats {
         private long sinceNanos = nanoTime.getAsLong();
 
         private boolean hasBegunTls;
+private boolean isIdentified;
         private OptionalLong pausedAtNanos = OptionalLong.empty();
 
         private Seat(String holder) {
@@ -111,6 +116,7 @@ final class HttpSeats {
                 count(holder, -1);
                 count(next, 1);
                 holder = next;
+isIdentified = true;
             }
         }
 
@@ -187,29 +193,33 @@ final class HttpSeats {
                 .mapToInt(seat -> counts.get(seat.holder))
                 .max()
                 .orElse(0);
+boolean isContested = taken.stream().filter(seat -> seat.isIdentified).map(Seat::holder).distinct().count() > 1;
         candidates.stream()
-                .filter(seat -> counts.get(seat.holder) == most && !hasGrace(seat, now))
+                .filter(seat -> counts.get(seat.holder) == most && !hasGrace(seat, now, isContested))
                 .max(Comparator.<Seat, Boolean>comparing(seat -> seat.phase == Phase.IDLE)
                         .thenComparingLong(seat -> seat.waitedNanos(now)))
                 .ifPresent(seat -> {
                     if (seat.phase != Phase.IDLE) {
                         floodingHolder = seat.holder;
+floodingPhase = seat.phase;
                         floodSeenNanos = now;
                     }
                     seat.evict();
                 });
     }
 
-    private boolean hasGrace(Seat seat, long now) {
+    private boolean hasGrace(Seat seat, long now, boolean isContested) {
         boolean floods = seat.holder.equals(floodingHolder) && now - floodSeenNanos < WITHOUT_GRACE_NANOS;
         long waited = seat.waitedNanos(now);
         if (!limits.servesApplications()) {
             return seat.phase != Phase.IDLE && !floods && waited < limits.graceNanos();
         }
         // One slow client must not cost a crowd behind the same address its connections, least of all amid handshakes.
-        boolean isHurried =
-                floods && (seat.phase == Phase.QUEUED || (seat.phase == Phase.TRANSFERRING && !seat.hasBegunTls));
-        return waited < (isHurried ? SHORT_GRACE_NANOS : limits.graceNanos());
+        if (floods && seat.phase == floodingPhase && (seat.phase == Phase.QUEUED || !seat.hasBegunTls)) {
+return waited < SHORT_GRACE_NANOS;
+}
+boolean waitsAlone = seat.phase == Phase.QUEUED && seat.isIdentified && !isContested;
+return waited < (waitsAlone ? UNCONTESTED_GRACE_NANOS : limits.graceNanos());
     }
 
     /** Ends the connections whose time is over. */

@@ -1,5 +1,9 @@
 package io.barnabas.broker.network.http;
 
+import io.barnabas.broker.network.http.HttpSeats.Phase;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,5 +55,26 @@ class HttpSeatsTest {
         nanos++;
         seats.expire();
         assertTrue(eviction.isDone());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, 19, TRANSFERRING", "ann, 20, QUEUED", "bob, 5, QUEUED"})
+    void theOnlyUserMayWaitLongerForABusyServer(String secondUser, int seconds, Phase expected) throws InterruptedException {
+        var limits = HttpLimits.ofApplications(1 << 20, 0);
+        var seats = new HttpSeats(limits, () -> nanos);
+        var evicted = new ArrayList<Phase>();
+        for (int i = 0; i < limits.connections(); i++) {
+            var seat = seats.take(InetAddress.getLoopbackAddress()).orElseThrow();
+            seat.heldBy(i == 1 ? secondUser : "ann");
+            seat.begin(i == limits.connections() - 1 ? Phase.TRANSFERRING : Phase.QUEUED);
+            seat.eviction().thenAccept(phase -> {
+                evicted.add(phase);
+                seat.leave();
+            });
+            nanos++;
+        }
+        nanos += TimeUnit.SECONDS.toNanos(seconds);
+        seats.take(InetAddress.getLoopbackAddress());
+        assertEquals(List.of(expected), evicted);
     }
 }
