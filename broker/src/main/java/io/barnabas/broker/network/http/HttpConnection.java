@@ -39,7 +39,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     /** The step that consumes the input; null while the connection waits for something else. */
-    private Runnable reading;
+    private volatile Runnable reading = this::readHead;
 
     private boolean hasInputEnded;
     /** Null between requests. */
@@ -88,6 +88,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             hasInputEnded = true;
             readWith(reading);
         }
+    }
+
+    /** Any thread. */
+    boolean wantsInput() {
+        return reading != null;
     }
 
     private void readWith(Runnable step) {

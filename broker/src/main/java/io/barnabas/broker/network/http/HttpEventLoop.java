@@ -1,5 +1,6 @@
 package io.barnabas.broker.network.http;
 
+import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -53,13 +54,22 @@ final class HttpEventLoop {
                 .setRecvByteBufAllocator(
                         new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES));
         tls.ifPresent(context -> HttpsHandshakeTasks.addTls(channel.pipeline(), context, handshakes, seat));
-        channel.pipeline()
-                .addLast(new HttpResponseEncoder(), new HttpConnection(channel, service, seat, requestMemory));
+        var connection = new HttpConnection(channel, service, seat, requestMemory);
+        seat.watchInput(() -> connection.wantsInput() && hasInput(socket));
+        channel.pipeline().addLast(new HttpResponseEncoder(), connection);
         loop.register(channel).addListener(registration -> {
             if (!registration.isSuccess()) {
                 seat.leave();
             }
         });
+    }
+
+    private static boolean hasInput(SocketChannel socket) {
+        try {
+            return socket.socket().getInputStream().available() > 0;
+        } catch (IOException closed) {
+            return false;
+        }
     }
 
     void close() {

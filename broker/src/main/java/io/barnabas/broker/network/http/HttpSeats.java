@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.pool.AddressGroups;
@@ -33,10 +34,10 @@ final class HttpSeats {
     /** What is left of the grace during that time on a port for applications. */
     private static final long SHORT_GRACE_NANOS = WITHOUT_GRACE_NANOS / 2;
 
-    /** The grace of waiting requests while no other user is connected. A cold broker can take so long for a crowd. */
-private static final long UNCONTESTED_GRACE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /** The grace of unread input, and of the waiting requests of the only user. A cold broker can take so long for a crowd. */
+    private static final long LONG_GRACE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-private static final long LOOK_AGAIN_MS = 20;
+    private static final long LOOK_AGAIN_MS = 20;
 
     private final HttpLimits limits;
     private final LongSupplier nanoTime;
@@ -44,7 +45,7 @@ private static final long LOOK_AGAIN_MS = 20;
     private final Set<Seat> taken = new LinkedHashSet<>();
     private final Map<String, Integer> counts = new HashMap<>();
     private String floodingHolder;
-private Phase floodingPhase;
+    private Phase floodingPhase;
     private long floodSeenNanos;
     private boolean isClosed;
 
@@ -66,7 +67,8 @@ private Phase floodingPhase;
         private long sinceNanos = nanoTime.getAsLong();
 
         private boolean hasBegunTls;
-private boolean isIdentified;
+        private boolean isIdentified;
+        private volatile BooleanSupplier hasUnreadInput = () -> false;
         private OptionalLong pausedAtNanos = OptionalLong.empty();
 
         private Seat(String holder) {
@@ -90,6 +92,10 @@ private boolean isIdentified;
         /** The time until {@link #resumeClock} does not count, because the TLS handshake waits for the server. */
         void pauseClock() {
             synchronized (HttpSeats.this) {
+                if (!hasBegunTls && limits.servesApplications()) {
+                    // The client's first message may have waited for the event loop all the time so far.
+                    sinceNanos = nanoTime.getAsLong();
+                }
                 hasBegunTls = true;
                 pausedAtNanos = OptionalLong.of(pausedAtNanos.orElseGet(nanoTime));
             }
@@ -101,6 +107,16 @@ private boolean isIdentified;
                 sinceNanos = now - waitedNanos(now);
                 pausedAtNanos = OptionalLong.empty();
             }
+        }
+
+        /** The test tells whether bytes that the connection wants have arrived. It must not block. */
+        void watchInput(BooleanSupplier test) {
+            hasUnreadInput = test;
+        }
+
+        /** Whether the event loop is late rather than the client. This ends too, because a client can keep sending. */
+        private boolean waitsForServer(long now) {
+            return limits.servesApplications() && waitedNanos(now) < LONG_GRACE_NANOS && hasUnreadInput.getAsBoolean();
         }
 
         private long waitedNanos(long now) {
@@ -116,7 +132,7 @@ private boolean isIdentified;
                 count(holder, -1);
                 count(next, 1);
                 holder = next;
-isIdentified = true;
+                isIdentified = true;
             }
         }
 
@@ -193,15 +209,22 @@ isIdentified = true;
                 .mapToInt(seat -> counts.get(seat.holder))
                 .max()
                 .orElse(0);
-boolean isContested = taken.stream().filter(seat -> seat.isIdentified).map(Seat::holder).distinct().count() > 1;
+        boolean isContested = taken.stream()
+                        .filter(seat -> seat.isIdentified)
+                        .map(Seat::holder)
+                        .distinct()
+                        .count()
+                > 1;
         candidates.stream()
-                .filter(seat -> counts.get(seat.holder) == most && !hasGrace(seat, now, isContested))
+                .filter(seat -> counts.get(seat.holder) == most
+                        && !hasGrace(seat, now, isContested)
+                        && !seat.waitsForServer(now))
                 .max(Comparator.<Seat, Boolean>comparing(seat -> seat.phase == Phase.IDLE)
                         .thenComparingLong(seat -> seat.waitedNanos(now)))
                 .ifPresent(seat -> {
                     if (seat.phase != Phase.IDLE) {
                         floodingHolder = seat.holder;
-floodingPhase = seat.phase;
+                        floodingPhase = seat.phase;
                         floodSeenNanos = now;
                     }
                     seat.evict();
@@ -216,10 +239,10 @@ floodingPhase = seat.phase;
         }
         // One slow client must not cost a crowd behind the same address its connections, least of all amid handshakes.
         if (floods && seat.phase == floodingPhase && (seat.phase == Phase.QUEUED || !seat.hasBegunTls)) {
-return waited < SHORT_GRACE_NANOS;
-}
-boolean waitsAlone = seat.phase == Phase.QUEUED && seat.isIdentified && !isContested;
-return waited < (waitsAlone ? UNCONTESTED_GRACE_NANOS : limits.graceNanos());
+            return waited < SHORT_GRACE_NANOS;
+        }
+        boolean waitsAlone = seat.phase == Phase.QUEUED && seat.isIdentified && !isContested;
+        return waited < (waitsAlone ? LONG_GRACE_NANOS : limits.graceNanos());
     }
 
     /** Ends the connections whose time is over. */
@@ -227,7 +250,8 @@ return waited < (waitsAlone ? UNCONTESTED_GRACE_NANOS : limits.graceNanos());
         long now = nanoTime.getAsLong();
         for (var seat : taken) {
             if (seat.phase != Phase.COMPUTING
-                    && seat.waitedNanos(now) > (seat.phase == Phase.TRANSFERRING ? SLOW_NANOS : IDLE_NANOS)) {
+                    && seat.waitedNanos(now) > (seat.phase == Phase.TRANSFERRING ? SLOW_NANOS : IDLE_NANOS)
+                    && !seat.waitsForServer(now)) {
                 seat.evict();
             }
         }

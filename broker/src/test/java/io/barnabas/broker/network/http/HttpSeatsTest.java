@@ -1,14 +1,14 @@
 package io.barnabas.broker.network.http;
 
-import io.barnabas.broker.network.http.HttpSeats.Phase;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.network.http.HttpSeats.Phase;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -59,7 +59,8 @@ class HttpSeatsTest {
 
     @ParameterizedTest
     @CsvSource({"ann, 19, TRANSFERRING", "ann, 20, QUEUED", "bob, 5, QUEUED"})
-    void theOnlyUserMayWaitLongerForABusyServer(String secondUser, int seconds, Phase expected) throws InterruptedException {
+    void theOnlyUserMayWaitLongerForABusyServer(String secondUser, int seconds, Phase expected)
+            throws InterruptedException {
         var limits = HttpLimits.ofApplications(1 << 20, 0);
         var seats = new HttpSeats(limits, () -> nanos);
         var evicted = new ArrayList<Phase>();
@@ -76,5 +77,24 @@ class HttpSeatsTest {
         nanos += TimeUnit.SECONDS.toNanos(seconds);
         seats.take(InetAddress.getLoopbackAddress());
         assertEquals(List.of(expected), evicted);
+    }
+
+    @Test
+    void aClientIsNotSlowWhileItsBytesWaitForTheEventLoop() throws InterruptedException {
+        var seats = new HttpSeats(HttpLimits.ofApplications(1 << 20, 0), () -> nanos);
+        var greeting = seats.take(InetAddress.getLoopbackAddress()).orElseThrow();
+        var endless = seats.take(InetAddress.getLoopbackAddress()).orElseThrow();
+        greeting.watchInput(() -> true);
+        endless.watchInput(() -> true);
+        nanos += HttpSeats.SLOW_NANOS + 1;
+        seats.expire();
+
+        greeting.watchInput(() -> false);
+        greeting.pauseClock();
+        greeting.resumeClock();
+        nanos += HttpSeats.SLOW_NANOS;
+        seats.expire();
+        assertFalse(greeting.eviction().toCompletableFuture().isDone());
+        assertTrue(endless.eviction().toCompletableFuture().isDone());
     }
 }
