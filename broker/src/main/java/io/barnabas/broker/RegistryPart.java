@@ -19,6 +19,7 @@ import io.barnabas.broker.registry.store.TopicRegistryStore;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.metadata.image.MetadataChange;
+
 /** The schema registry. A broker has this part only if {@code schema.registry.listeners} is set. */
 final class RegistryPart implements BrokerPart {
     private final BrokerContext context;

@@ -11,6 +11,7 @@ import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.tier.BackupData;
 import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.tier.StoreLayout;
+
 /**
  * Keeps a restored registry from giving out an id again. It counts more gaps than any later backup or earlier restore
  * knows of, and further ones for the registrations that only later backups have. The methods block.

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.storage.remote.ObjectStore;
+
 /**
  * Tells later restores how many gaps in the ids of schemas a restore has counted. Its cluster may be lost before its
  * first backup, and the same backup would then give out the same ids again. The methods block.

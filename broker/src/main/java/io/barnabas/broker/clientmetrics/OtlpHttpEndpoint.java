@@ -10,6 +10,7 @@ import io.barnabas.broker.client.http.OutgoingRequest;
 import io.barnabas.broker.client.http.ReceivedResponse;
 import io.barnabas.broker.client.http.ResponseTooLargeException;
 import io.barnabas.broker.config.OtlpUrl;
+
 /** Sends OTLP over HTTP, on one connection. */
 public final class OtlpHttpEndpoint implements OtlpEndpoint {
     private static final int MAX_RESPONSE_BYTES = 64 << 10;

@@ -14,6 +14,7 @@ import io.barnabas.broker.client.schema.SubjectAdmin;
 import io.barnabas.broker.client.schema.SubjectName;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+
 /**
  * Shows the subjects of the built-in registry. Those of another registry are not shown, because the node would ask with
  * its own credentials, and not with the visitor's.

@@ -12,6 +12,7 @@ import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.auth.VisitorAuthenticator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Gives each request the registry for its records: the one at {@code schema.registry.url}, or else the built-in one. */
 final class VisitorSchemas {
     private final Site site;

@@ -20,6 +20,7 @@ import io.barnabas.broker.registry.state.RegistryException;
 import io.barnabas.broker.registry.state.SchemaContent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /** Calls the registries of a simulated cluster as the HTTP routes do, and shows the answers to a {@link RegistryLedger}. */
 final class RegistryCalls {
     private static final long MAX_BACKOFF_MS = 500;

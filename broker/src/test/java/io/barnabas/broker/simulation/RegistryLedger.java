@@ -14,6 +14,7 @@ import io.barnabas.broker.registry.state.StoredVersion;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * What the clients of a registry were told. An id never means two schemas, whatever happens. An acknowledged change holds
  * at every broker, unless a fault has destroyed the last copy of its records.

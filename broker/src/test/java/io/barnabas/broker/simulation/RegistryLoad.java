@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
+
 /** The users and the operator of the schema registry in one run of {@link EverythingSimulation}, and their audit. */
 final class RegistryLoad {
     static final Map<String, String> EAGER_COMPACTION = new TreeMap<>(

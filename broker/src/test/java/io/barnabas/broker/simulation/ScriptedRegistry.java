@@ -24,6 +24,7 @@ import io.barnabas.protocol.schema.SchemaTopicAction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+
 /** The stores of a {@link ScriptedCluster}, with the simplest rule: each subject has one version, with the next id. */
 final class ScriptedRegistry {
     private final ScriptedCluster script;

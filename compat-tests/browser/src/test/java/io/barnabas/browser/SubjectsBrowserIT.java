@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /** The web UI with the built-in registry. */
 @Tag("long")
 @Tag("suite-browser")

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /** Schemas come from Apache Kafka by a migration, return, and come again by an adoption of that node. */
 @Tag("long")
 @Tag("suite-schemas")

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Runs docs/guides/schema-registry.md with {@code bin/barnabas}. */
 @Tag("long")
 @Tag("suite-schemas")

@@ -29,6 +29,7 @@ import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
 import io.barnabas.protocol.wire.ApiMessage;
+
 /** Decides who writes the topic of the schema registry: SchemaTopic (API 1022, our own). */
 record SchemaTopicDecider(
         TopicsDecider topics,

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.SchemaTopicRecord;
 import io.barnabas.protocol.schema.SchemaTopic;
+
 /**
  * Who writes the topic of the schema registry, and how often ids may have been lost. Both change only together with the
  * topic's leader epoch. {@code SchemaTopicRecord} describes the fields.

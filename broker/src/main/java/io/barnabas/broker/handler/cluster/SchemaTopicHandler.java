@@ -13,6 +13,7 @@ import io.barnabas.protocol.message.SchemaTopicRequest;
 import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.schema.SchemaTopicAction;
+
 /** API 1022 · SchemaTopic · v0, which is our own. Tells or changes who writes the topic of the schema registry. */
 public final class SchemaTopicHandler extends ControllerCallHandler<SchemaTopicRequest, SchemaTopicResponse> {
     public SchemaTopicHandler(ControllerCall<SchemaTopicRequest, SchemaTopicResponse> controller) {

@@ -16,6 +16,7 @@ import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataReadIndexRequest;
 import io.barnabas.protocol.message.MetadataReadIndexResponse;
+
 /** API 1028 · MetadataReadIndex · v0, which is our own. Unlike DescribeQuorum, a deposed controller never answers it. */
 public final class MetadataReadIndexHandler extends AbstractHandler<MetadataReadIndexRequest> {
     private final Quorum quorum;

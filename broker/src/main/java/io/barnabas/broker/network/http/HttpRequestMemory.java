@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.request.PrincipalSemaphore;
+
 /** Shares the heap for a service's requests in progress among their senders. Any thread. */
 public final class HttpRequestMemory {
     /** A request is kept as bytes, as text and as parts. */

@@ -18,6 +18,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.SchemaRegistryCallRequest;
 import io.barnabas.protocol.message.SchemaRegistryCallResponse;
+
 /**
  * API 1040 · SchemaRegistryCall · v0, which is our own. Passes a request of a command or of the web UI to the registry's
  * routes, which check the permissions of the connection's user.

@@ -20,6 +20,7 @@ import io.barnabas.protocol.message.AppendSchemaLogRequest;
 import io.barnabas.protocol.message.AppendSchemaLogResponse;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
+
 /**
  * API 1024 · AppendSchemaLog · v0, which is our own. Appends a registry's batch if the log still ends where that registry
  * saw it end. This is the one point at which the writes of all brokers are ordered.

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 import io.barnabas.broker.time.Timer;
+
 /**
  * Lets brokers append in the order in which they came. A broker whose append was outdated may try once more before the
  * others, or else a quicker one could outdate it for ever. This is only for fairness, not for safety. Any thread.

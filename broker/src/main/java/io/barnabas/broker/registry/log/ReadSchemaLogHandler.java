@@ -26,6 +26,7 @@ import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.segment.Segment;
+
 /** API 1023 · ReadSchemaLog · v0, which is our own. A registry reads committed records, or waits for new ones. */
 public final class ReadSchemaLogHandler extends AbstractHandler<ReadSchemaLogRequest> {
     /** The longest wait for new records. */

@@ -5,6 +5,7 @@ import io.barnabas.broker.partition.Partitions;
 import io.barnabas.metadata.image.SchemaTopicImage;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+
 /** Finds the replica of {@code _schemas-0} that a request is meant for. */
 final class SchemaPartition {
     static final TopicPartition NAME = new TopicPartition(SchemaTopicImage.NAME, 0);

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.registry.state.RegistryRecord;
 import io.barnabas.broker.request.PrincipalSemaphore;
+
 /**
  * The part that one write has of the store's queue. The size of its request is no measure, because a deletion of a few
  * bytes can store a whole schema again. One thread at a time.

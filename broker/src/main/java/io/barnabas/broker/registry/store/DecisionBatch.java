@@ -8,6 +8,7 @@ import io.barnabas.broker.registry.state.IdRecords;
 import io.barnabas.broker.registry.state.RegistryRecord;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
+
 /** The records of one append, and the log as it will be after them. */
 final class DecisionBatch {
     /** The most that the lengths, deltas and attributes of a record take. */

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.time.Timer;
+
 /** Makes sure that each call of the store ends: at its deadline, or when the broker stops. Any thread. */
 final class OpenCalls {
     static final long TIMEOUT_MS = 10_000;

@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.runtime.Threads;
+
 /** The one thread that owns the mutable state of the store. */
 final class RegistryLoop implements Executor {
     private final Threads.Pool thread;

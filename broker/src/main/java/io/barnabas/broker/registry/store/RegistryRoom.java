@@ -9,6 +9,7 @@ import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.StateBudget;
 import io.barnabas.storage.runtime.StatePool;
+
 /** Counts the image in the budget for the state of clients. Every broker with a registry holds all of it. Any thread. */
 public final class RegistryRoom implements StateRoom {
     private final StatePool pool;

@@ -6,6 +6,7 @@ import io.barnabas.broker.registry.state.RegistryImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ReadSchemaLogResponse;
 import io.barnabas.protocol.record.RecordBatches;
+
 /** The image of a log up to an offset, with what the leader needs to continue there. See {@code ReadSchemaLogResponse}. */
 record ReplayedLog(Uuid topicId, RegistryImage image, long offset, int lastEpoch, long version) {
     /** A small compressed batch of another writer could otherwise fill the heap. */

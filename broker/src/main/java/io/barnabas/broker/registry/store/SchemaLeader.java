@@ -3,6 +3,7 @@ package io.barnabas.broker.registry.store;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.SchemaTopicImage;
 import io.barnabas.protocol.Uuid;
+
 /**
  * What one image of the metadata says about {@code _schemas-0}.
  *

@@ -24,6 +24,7 @@ import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
+
 /** Sends the store's requests to the controller and to the leader of {@code _schemas-0}, which may be this broker. */
 public final class SchemaLogClient {
     private static final int TRAVEL_MS = 5_000;

@@ -13,6 +13,7 @@ import io.barnabas.broker.telemetry.Family;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
+
 /** The {@link RegistryStore} whose state is the topic {@code _schemas}. */
 public final class TopicRegistryStore implements RegistryStore, AutoCloseable {
     private final SchemaLogClient client;

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.TiersImage;
 import io.barnabas.protocol.ErrorCode;
+
 /** What holds for the topic of the schema registry while the built-in one writes it. */
 public final class SchemaTopicRules {
     /** With other values, the topic could lose a registration that was acknowledged. */

@@ -15,6 +15,7 @@ import io.barnabas.protocol.message.SchemaTopicResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
+
 /** Tells and changes who writes the topic of the schema registry. All methods throw ApiException with a sentence. */
 public record SchemaTopicAdmin(Client client) {
     /** The instances of Confluent's registry and of Karapace elect their writer in a group of this protocol type. */

@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import javax.net.ssl.SSLException;
 
 import io.barnabas.broker.text.TerminalEscapes;
+
 /** An HTTP request has got no complete response. */
 public final class NoResponseException extends IOException {
     private static final long serialVersionUID = 1;

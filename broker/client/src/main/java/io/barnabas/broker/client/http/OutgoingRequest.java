@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** An HTTP request. A user in its URL is not sent. */
 public record OutgoingRequest(String method, URI uri, Map<String, String> headers, ByteBuffer body) {
     public static OutgoingRequest of(String method, URI uri, String acceptedType) {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.http;
 
 import java.io.IOException;
+
 /** The server is there, but its response exceeds the limit. */
 public final class ResponseTooLargeException extends IOException {
     private static final long serialVersionUID = 1;

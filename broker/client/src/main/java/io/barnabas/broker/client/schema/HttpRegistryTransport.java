@@ -26,6 +26,7 @@ import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 /** Reaches a registry at its URLs, with its own TLS settings and credentials. Thread-safe. */
 final class HttpRegistryTransport implements RegistryTransport {
     private static final String PREFIX = "schema.registry.";

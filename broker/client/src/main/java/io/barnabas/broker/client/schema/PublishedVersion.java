@@ -2,6 +2,7 @@ package io.barnabas.broker.client.schema;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** A version of a subject, as a registry has told it. */
 public record PublishedVersion(String subject, int version, int id, SchemaDefinition schema) {
     static PublishedVersion of(Object answer) {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.schema;
 
 import java.io.IOException;
+
 /** A registry has responded with an error of its API. The message is its own. */
 public final class RegistryRefusedException extends IOException {
     private static final long serialVersionUID = 1;

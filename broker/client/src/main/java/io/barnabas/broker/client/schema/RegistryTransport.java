@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.client.http.CallLimits;
+
 /** Carries the requests of a {@link RegistryClient}. */
 interface RegistryTransport {
     /**

@@ -2,6 +2,7 @@ package io.barnabas.broker.client.schema;
 
 import java.util.Map;
 import java.util.TreeMap;
+
 /** A version that a schema uses under a name: that of an Avro type, the path of an import, or a {@code $ref}. */
 public record SubjectReference(String name, String subject, int version) {
     Map<String, Object> toJson() {

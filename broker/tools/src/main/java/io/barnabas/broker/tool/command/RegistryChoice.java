@@ -6,6 +6,7 @@ import io.barnabas.broker.client.schema.RegistryClient;
 import io.barnabas.broker.client.schema.SchemaRegistry;
 import io.barnabas.broker.client.schema.SubjectAdmin;
 import joptsimple.OptionParser;
+
 /** Decides which schema registry a command uses. */
 record RegistryChoice(Call call) {
     static final String OPTION = "schema-registry";

@@ -13,6 +13,7 @@ import io.barnabas.broker.client.schema.SchemaIncompatibility;
 import io.barnabas.broker.client.schema.SubjectAdmin;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
+
 /** {@code barnabas schema check}: tells a CI job whether schema files are compatible with their subjects. */
 final class SchemaCheckCommand {
     static final int INCOMPATIBLE_CODE = 2;

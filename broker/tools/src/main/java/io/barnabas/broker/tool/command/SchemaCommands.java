@@ -18,6 +18,7 @@ import io.barnabas.broker.client.schema.SubjectAdmin;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Table;
 import joptsimple.OptionParser;
+
 /** {@code barnabas schema}: the subjects of the built-in registry, or of any other with Confluent's API. */
 final class SchemaCommands {
     private static final String VERSION = "version";

@@ -9,6 +9,7 @@ import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.schema.SchemaTopic;
 import joptsimple.OptionParser;
+
 /** The commands of {@code barnabas schema} that tell and change who writes the topic {@code _schemas}. */
 final class SchemaWriterCommands {
     static final List<Command> ALL = List.of(

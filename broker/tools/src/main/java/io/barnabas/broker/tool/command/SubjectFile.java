@@ -20,6 +20,7 @@ import io.barnabas.broker.client.schema.SubjectReference;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.terminal.TextFile;
 import joptsimple.OptionParser;
+
 /** A schema file, and the subject for which {@code schema register} or {@code schema check} takes it. */
 record SubjectFile(String subject, String file) {
     static final String WORD = "SUBJECT=FILE";

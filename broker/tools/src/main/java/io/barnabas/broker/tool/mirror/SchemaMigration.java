@@ -6,6 +6,7 @@ import java.util.Optional;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.admin.SchemaTopicAdmin;
 import io.barnabas.protocol.schema.SchemaTopic;
+
 /** What the commands of a migration must check and say about the topic of the schema registry. */
 public final class SchemaMigration {
     public static final String LEFT_OUT =

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** {@code barnabas schema}, {@code produce} and {@code consume} with the built-in registry, as users with ACLs. */
 class SchemaCommandsIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
