@@ -3,6 +3,7 @@ package io.barnabas.broker;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.barnabas.broker.client.schema.CheckBudget;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.http.HttpAuthentication;
@@ -47,7 +48,8 @@ final class RegistryPart implements BrokerPart {
 
     void addRoutes(HttpRoutes table, HttpAuthentication<HttpUser> login, String clusterId) {
         var build = Build.read();
-        var service = new RegistryService(store, room, context.environment().clock()::nanoTime);
+        var service =
+                new RegistryService(store, room, context.environment().clock()::nanoTime, CheckBudget::threadCpuNanos);
         new RegistryRoutes(service, new RegistryRoutes.ServerIdentity(clusterId, build.version(), build.commit()))
                 .addTo(table, login);
     }

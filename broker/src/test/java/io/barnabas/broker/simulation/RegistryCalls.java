@@ -125,7 +125,7 @@ final class RegistryCalls {
     private <T> void send(SimulatedNode node, Call<T> call, CompletableFuture<Optional<Answer<T>>> outcome) {
         long askedMs = events.nowMs();
         var store = node.registryStore();
-        var service = new RegistryService(store, StateRoom.UNLIMITED, events::nanoTime);
+        var service = new RegistryService(store, StateRoom.UNLIMITED, events::nanoTime, () -> 0);
         call.send(service, RegistryCaller.trusted(node.process()::soon)).whenComplete((value, failure) -> {
             var error =
                     CompletableFutures.unwrap(failure) instanceof RegistryException refusal ? refusal.error() : null;

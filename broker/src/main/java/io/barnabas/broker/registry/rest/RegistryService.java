@@ -40,11 +40,14 @@ public final class RegistryService {
     private final RegistryStore store;
     private final StateRoom memory;
     private final LongSupplier nanoClock;
+    private final LongSupplier cpuClock;
 
-    public RegistryService(RegistryStore store, StateRoom memory, LongSupplier nanoClock) {
+    /** @param cpuClock the CPU time of the calling thread in ns, which limits compatibility checks */
+    public RegistryService(RegistryStore store, StateRoom memory, LongSupplier nanoClock, LongSupplier cpuClock) {
         this.store = store;
         this.memory = memory;
         this.nanoClock = nanoClock;
+        this.cpuClock = cpuClock;
     }
 
     public CompletionStage<StoredVersion> register(
@@ -176,7 +179,7 @@ public final class RegistryService {
     }
 
     private RequestWork newWork() {
-        return new RequestWork(cache, nanoClock);
+        return new RequestWork(cache, cpuClock);
     }
 
     private RegistryView view(

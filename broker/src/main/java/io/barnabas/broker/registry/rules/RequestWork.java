@@ -36,15 +36,15 @@ public final class RequestWork {
     private final Map<List<?>, Object> results = new HashMap<>();
     private final Map<List<?>, Boolean> granted = new HashMap<>();
     private final ParsedSchemaCache cache;
-    private final LongSupplier nanoClock;
+    private final LongSupplier cpuClock;
     private boolean onlyRecalls;
 
     /** Starts with the first stored schema, so that neither a queue nor the loading of libraries counts. */
     private CheckBudget budget;
 
-    public RequestWork(ParsedSchemaCache cache, LongSupplier nanoClock) {
+    public RequestWork(ParsedSchemaCache cache, LongSupplier cpuClock) {
         this.cache = cache;
-        this.nanoClock = nanoClock;
+        this.cpuClock = cpuClock;
     }
 
     /** Begins the first decision of a write, and returns the permissions to use in it. */
@@ -87,7 +87,7 @@ public final class RequestWork {
 
     private void requireTime() {
         if (budget == null) {
-            budget = new CheckBudget(nanoClock);
+            budget = new CheckBudget(cpuClock);
         } else if (budget.isSpent()) {
             throw RegistryError.TIMEOUT.exception(
                     "The time for comparing the schema with the stored versions has run out.");

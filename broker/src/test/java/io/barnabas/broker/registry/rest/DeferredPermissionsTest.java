@@ -55,7 +55,7 @@ class DeferredPermissionsTest {
         var plugin = new OneTopicAuthorizer(topic);
         var connection = new Connection(1, "USERS", InetAddress.getLoopbackAddress(), Runnable::run, plugin);
         var context = new RequestContext(connection, ApiKey.ENVELOPE, (short) 0, 0, "");
-        var found = new RegistryService(registry.store, StateRoom.UNLIMITED, () -> 0)
+        var found = new RegistryService(registry.store, StateRoom.UNLIMITED, () -> 0, () -> 0)
                 .schemaById(
                         new AuthenticatedCaller(context, Runnable::run, Runnable::run),
                         1,

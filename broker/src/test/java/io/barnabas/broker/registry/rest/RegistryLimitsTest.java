@@ -77,6 +77,14 @@ class RegistryLimitsTest {
         registry.expect("POST /subjects/a/versions $LONG -> {'version':2}");
     }
 
+    @Test
+    void theTimeThatACheckWaitsForTheCpuDoesNotCount() {
+        registry.stored("a", 1, 1, "'schema':$INT");
+        registry.nanosPerClockReading = TimeUnit.SECONDS.toNanos(6);
+        registry.getsCpu = false;
+        registry.expect("POST /subjects/a/versions $LONG -> {'version':2}");
+    }
+
     /** The requests are small, but each record repeats the subject's text. */
     @ParameterizedTest
     @CsvSource({"1, 60, 48", "300000, 6, 3"})

@@ -36,6 +36,7 @@ final class TestRegistry {
     final MemoryRegistryStore store = new MemoryRegistryStore();
     long nowNanos;
     long nanosPerClockReading;
+    boolean getsCpu = true;
 
     private final Map<String, String> texts = new HashMap<>();
     private final HttpRoutes routes = new HttpRoutes(HttpReply::text);
@@ -58,7 +59,7 @@ final class TestRegistry {
     }
 
     TestRegistry(StateRoom memory) {
-        var service = new RegistryService(store, memory, this::readClock);
+        var service = new RegistryService(store, memory, this::readClock, () -> getsCpu ? readClock() : 0);
         new RegistryRoutes(service, new RegistryRoutes.ServerIdentity("c1", "1.2.3", "abc"))
                 .addTo(routes, HttpAuthentication.NONE, nobody -> caller);
         define("INT", "'int'")

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client.schema;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -26,12 +27,20 @@ public final class CheckBudget {
         deadlineNanos = nanoClock.getAsLong() + MAX_TIME.toNanos();
     }
 
+    /** The CPU time of this thread, if the JVM measures it. By the wall clock, a busy machine would change the verdict. */
+    public static long threadCpuNanos() {
+        var threads = ManagementFactory.getThreadMXBean();
+        return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
+                ? threads.getCurrentThreadCpuTime()
+                : System.nanoTime();
+    }
+
     /** Throws {@link SchemaException} once the budget is spent. A step is about one lookup in a map. */
     public void spend(long count) {
         steps += count;
         if (steps >= nextClockReading) {
             if (isSpent()) {
-                throw new SchemaException("A check may take " + MAX_TIME.toSeconds() + " seconds and "
+                throw new SchemaException("A check may take " + MAX_TIME.toSeconds() + " seconds of CPU time and "
                         + MAX_STEPS / 1_000_000 + " million steps.");
             }
             nextClockReading = steps + STEPS_PER_CLOCK_READING;
