@@ -39,6 +39,9 @@ record EmptyRegistry(Path home, int rounds) {
             figures.add(NAME + ", RSS, MiB", column, broker.cpu().residentMib());
             figures.add(NAME + ", threads", column, broker.cpu().threadCount());
             figures.add(NAME + ", live heap, MiB", column, broker.liveHeapMib());
+            // The first collection touches more of the heap, and a new broker may or may not have had it.
+            figures.add(
+                    NAME + ", RSS after a collection, MiB", column, broker.cpu().residentMib());
         }
     }
 }
