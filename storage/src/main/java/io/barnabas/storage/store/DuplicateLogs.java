@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -57,6 +58,19 @@ final class DuplicateLogs {
             return Optional.of(other);
         }
         return holds(other, one) ? Optional.of(one) : Optional.empty();
+    }
+
+    /**
+     * The log that ends earlier, if the cluster metadata has given the name to a topic that neither belongs to. A name
+     * that the metadata lacks proves nothing, because the metadata on this disk may be old.
+     */
+    Optional<PartitionLog> shorterOfReplacedTopic(Uuid recordedId) {
+        boolean isReplaced = !recordedId.equals(Uuid.ZERO)
+                && Stream.of(one, other)
+                        .allMatch(log -> isKnown(log) && !log.topicId().equals(recordedId));
+        return isReplaced
+                ? Optional.of(one.view().logEndOffset() < other.view().logEndOffset() ? one : other)
+                : Optional.empty();
     }
 
     /**

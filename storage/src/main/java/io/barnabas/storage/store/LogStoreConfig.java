@@ -197,8 +197,8 @@ public final class LogStoreConfig {
 
         /**
          * The topic id of a partition in the cluster metadata; {@link Uuid#ZERO} if the metadata does not have the
-         * topic. The store asks this only if it finds logs or journal entries of two topics with the same name. The
-         * call may wait for the metadata.
+         * topic. The store asks this only if it finds two logs of a partition, or journal entries of two topics with
+         * the same name. The call may wait for the metadata.
          */
         public Builder recordedTopicId(Function<TopicPartition, Uuid> topicId) {
             recordedTopicId = topicId;

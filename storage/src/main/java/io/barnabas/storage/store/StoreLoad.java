@@ -145,7 +145,12 @@ final class StoreLoad {
             var both = new DuplicateLogs(other, log);
             var unneeded = both.unneeded(() -> config.recordedTopicId().apply(log.partition()), recorded);
             if (unneeded.isPresent()) {
-                adopt(both, unneeded.get());
+                adopt(both, unneeded.get(), both.isWorthKeeping(unneeded.get()));
+                return;
+            }
+            var stray = both.shorterOfReplacedTopic(config.recordedTopicId().apply(log.partition()));
+            if (stray.isPresent()) {
+                adopt(both, stray.get(), true);
                 return;
             }
         } catch (StorageException e) {
@@ -169,10 +174,9 @@ final class StoreLoad {
                 + ". Delete the copy in the directory that is known to have failed and start again.");
     }
 
-    private void adopt(DuplicateLogs both, PartitionLog gone) throws StorageException {
+    private void adopt(DuplicateLogs both, PartitionLog gone, boolean worthKeeping) throws StorageException {
         var partition = gone.partition();
         var kept = both.otherThan(gone);
-        boolean worthKeeping = both.isWorthKeeping(gone);
         store.use(kept);
         LOG.warn(
                 "Partition {} is in two log directories, {} and {}, because a move was interrupted. The log in "

@@ -125,6 +125,7 @@ class CrashSimulationTest {
                 new ArrayList<>(List.of(new Model(StoredLogs.partition(0)), new Model(StoredLogs.partition(1))));
         SimulatedDisk disk = new SimulatedDisk();
         LogStore store;
+        HandRunThreads threads;
         long nowMs = 1_000_000;
         int swaps;
         /** The log directory that fails until the next restart; null if all work. */
@@ -156,6 +157,9 @@ class CrashSimulationTest {
                         restart(random.nextInt(4));
                     }
                     continue;
+                }
+                if (random.nextBoolean()) {
+                    threads.runWaiting();
                 }
                 try {
                     step(log(partition), models.get(partition));
@@ -494,12 +498,16 @@ class CrashSimulationTest {
         }
 
         void open() {
+            threads = new HandRunThreads();
             broken = random.nextInt(4) == 0 && !allWork ? DIRS.get(random.nextInt(DIRS.size())) : null;
             if (broken != null) {
                 disk.failWhen((operation, path) -> path.startsWith(broken));
             }
             var config = StoredLogs.builder(logConfig, DIRS.toArray(Path[]::new))
                     .bulkFlushLogs(2)
+                    .recoveryThreadsPerDir(1)
+                    .threads(threads)
+                    .ids(() -> new Uuid(random.nextLong(), random.nextLong()))
                     .recordedTopicId(partition ->
                             models.get(partition.partition()).partition.topicId())
                     .recordedIn((partition, directory) -> directory.path().equals(recorded.get(partition)))

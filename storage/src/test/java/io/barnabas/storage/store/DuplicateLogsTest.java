@@ -207,6 +207,19 @@ class DuplicateLogsTest {
         }
     }
 
+    /** A directory failed at the end of a move. The topic was deleted later, and a power loss restored its log. */
+    @Test
+    void twoLogsOfAReplacedTopicDoNotPreventAStart() throws IOException {
+        twoLogs(List.of("x", "y"), List.of("x", "z", "z"));
+        var config = StoredLogs.builder(LogConfig.DEFAULTS, a, b)
+                .recordedTopicId(partition -> new Uuid(3, 4))
+                .build();
+        try (var store = LogStore.open(config, new RealDisk(), () -> NOW)) {
+            assertEquals(b, StoredLogs.log(store, 0).directory().path());
+            assertEquals(1, StoredLogs.directoriesEndingWith("-stray", a));
+        }
+    }
+
     /** The second log can only be renamed when there is space. */
     @Test
     void aFullDiskDoesNotPreventAStart() throws IOException {
