@@ -30,6 +30,7 @@ import io.barnabas.broker.controlplane.publisher.HeapWarnings;
 import io.barnabas.broker.controlplane.publisher.MetadataHeapUse;
 import io.barnabas.broker.controlplane.quorum.ContainerUsers;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
+import io.barnabas.broker.fault.ActiveRules;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.objectstore.ObjectStores;
@@ -331,6 +332,11 @@ public final class Broker implements AutoCloseable {
     /** The metadata that this node shows to clients. Precondition: the node is a broker. */
     public Cluster cluster() {
         return server.cluster();
+    }
+
+    /** Empty without {@code test.faults.enable}. Precondition: the node is a broker. */
+    public Optional<ActiveRules> faultRules() {
+        return server.faultRules();
     }
 
     /** Share state and dead letters, for tests. Precondition: the node is a broker. */

@@ -28,6 +28,7 @@ import io.barnabas.broker.handler.topic.ListPartitionReassignmentsHandler;
 import io.barnabas.broker.handler.topic.MetadataHandler;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerInvoker;
 import io.barnabas.broker.request.HandlerRegistry;
 
 /** Collects the handlers of the parts, and adds those that only read the metadata or call the controller. */
@@ -80,6 +81,7 @@ final class BrokerHandlers {
         unlisted.add(new DescribeMoveJobHandler(forwarding::forward));
         var all = new ArrayList<>(handlers);
         all.addAll(unlisted);
-        return new HandlerRegistry(all, authorizer);
+        return new HandlerRegistry(
+                all, authorizer, parts.faults().map(FaultsPart::invoker).orElse(HandlerInvoker.DIRECT));
     }
 }

@@ -20,6 +20,7 @@ final class BrokerParts {
     private final MirrorPart mirror;
     private final TierPart tier;
     private final Optional<RegistryPart> registry;
+    private final Optional<FaultsPart> faults;
 
     /** Adds each part to {@code started} at once, so that it is closed even if a later one cannot be created. */
     BrokerParts(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
@@ -44,6 +45,9 @@ final class BrokerParts {
         registry = context.config().list("schema.registry.listeners").isEmpty()
                 ? Optional.empty()
                 : Optional.of(add(new RegistryPart(context, cluster, schemaLog)));
+        faults = context.config().booleanValue("test.faults.enable")
+                ? Optional.of(add(new FaultsPart(context, cluster)))
+                : Optional.empty();
         add(new ClientMetricsPart(context, cluster));
         add(new ReportsPart(context, logs, cluster, groups, transactions, shareFetch));
     }
@@ -83,6 +87,10 @@ final class BrokerParts {
 
     Optional<RegistryPart> registry() {
         return registry;
+    }
+
+    Optional<FaultsPart> faults() {
+        return faults;
     }
 
     TierPart tier() {

@@ -31,6 +31,7 @@ import io.barnabas.broker.controlplane.publisher.MetadataPublisher;
 import io.barnabas.broker.controlplane.publisher.PartitionReconciler;
 import io.barnabas.broker.controlplane.publisher.StateChangeLog;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
+import io.barnabas.broker.fault.ActiveRules;
 import io.barnabas.broker.groupview.GroupPages;
 import io.barnabas.broker.history.HistoryAbandonment;
 import io.barnabas.broker.history.HistoryCheck;
@@ -301,6 +302,11 @@ public final class BrokerServer implements AutoCloseable {
     /** Precondition: {@link #join} was called. */
     public boolean isLoadingSchemas() {
         return parts.registry().filter(RegistryPart::isLoading).isPresent();
+    }
+
+    /** Precondition: {@link #join} was called. */
+    public Optional<ActiveRules> faultRules() {
+        return parts.faults().map(FaultsPart::rules);
     }
 
     /** Share state and dead letters. Precondition: {@link #join} was called. */

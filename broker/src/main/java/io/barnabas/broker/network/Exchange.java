@@ -126,7 +126,8 @@ final class Exchange implements RequestPhase.PhaseTimes {
         var memory = request.frame().memory();
         boolean isFrameCounted = released || (!memory.equals(FrameReservation.NONE) && memory.isGranted());
         long retainedBytes = bytes + (isFrameCounted ? 0 : requestBytes);
-        return request.declaration().access().call(request.handler(), request.context(), parsed, retainedBytes);
+        return request.invoker()
+                .invoke(request.declaration().access(), request.handler(), request.context(), parsed, retainedBytes);
     }
 
     private synchronized void takeHeap(long bytes) {

@@ -2,6 +2,7 @@ package io.barnabas.broker.network;
 
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerInvoker;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
@@ -16,7 +17,12 @@ import org.slf4j.LoggerFactory;
  * @param frame holds the buffers to which the message may refer
  */
 record Request(
-        RequestContext context, Handler<ApiMessage> handler, Declaration declaration, WireReader body, Frame frame) {
+        RequestContext context,
+        Handler<ApiMessage> handler,
+        Declaration declaration,
+        HandlerInvoker invoker,
+        WireReader body,
+        Frame frame) {
     private static final Logger LOG = LoggerFactory.getLogger(Request.class);
 
     /** Parses the body. Call it only once. */

@@ -110,6 +110,6 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
             int bodyAt = buffer.limit() - reader.remaining();
             declaration = declaration.with(handler.ordering(declaration.ordering(), version, buffer, bodyAt));
         }
-        return new Request(context, handler, declaration, supported ? reader : null, frame);
+        return new Request(context, handler, declaration, registry.invoker(), supported ? reader : null, frame);
     }
 }

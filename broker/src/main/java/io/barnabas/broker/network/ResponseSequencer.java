@@ -394,6 +394,8 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 return false;
             }
             if (exchange.closes) {
+                // The responses to earlier requests may still wait for their flush.
+                context.flush();
                 context.close();
                 return false;
             }

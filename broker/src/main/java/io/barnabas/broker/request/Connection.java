@@ -135,7 +135,8 @@ public final class Connection {
         resumption = threads;
     }
 
-    void resume(Cost cost, Runnable request) {
+    /** Goes on with a request that has waited before its handler, on a thread that suits its cost. */
+    public void resume(Cost cost, Runnable request) {
         if (resumption == null) {
             thread.execute(request);
         } else {

@@ -16,9 +16,15 @@ public final class HandlerRegistry {
     private final Handler<?>[] byKey;
     private final Declaration[] declarations;
     private final Authorizer authorizer;
+    private final HandlerInvoker invoker;
 
     /** @param authorizer decides what the clients of the listeners that use this registry may do */
     public HandlerRegistry(List<? extends Handler<?>> handlers, Authorizer authorizer) {
+        this(handlers, authorizer, HandlerInvoker.DIRECT);
+    }
+
+    public HandlerRegistry(List<? extends Handler<?>> handlers, Authorizer authorizer, HandlerInvoker invoker) {
+        this.invoker = invoker;
         this.authorizer = authorizer;
         this.handlers = new ArrayList<>(handlers);
         this.handlers.sort((a, b) -> Short.compare(a.api().id(), b.api().id()));
@@ -48,6 +54,10 @@ public final class HandlerRegistry {
     /** The declaration of the handler of a supported API. */
     public Declaration declaration(ApiKey api) {
         return declarations[api.id()];
+    }
+
+    public HandlerInvoker invoker() {
+        return invoker;
     }
 
     public Authorizer authorizer() {

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.TieringAdmin;
+import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
@@ -52,14 +53,22 @@ final class Brokers {
                                             .toList()));
                 });
         return Answer.of(
-                "clusterId", described.clusterId(),
-                "servedBy", parameters.nodeId(),
-                "controller", controller(client),
-                "restricted", logDirs.values().stream().anyMatch(Brokers::isRefused),
-                "recordsAreShown", parameters.recordsAreShown(),
+                "clusterId",
+                described.clusterId(),
+                "servedBy",
+                parameters.nodeId(),
+                "controller",
+                controller(client),
+                "restricted",
+                logDirs.values().stream().anyMatch(Brokers::isRefused),
+                "recordsAreShown",
+                parameters.recordsAreShown(),
                 "backupNotice",
-                        new TieringAdmin(client).leftOutNotice(reports.keySet()).orElse(null),
-                "brokers", brokers);
+                new TieringAdmin(client).leftOutNotice(reports.keySet()).orElse(null),
+                "faultNotice",
+                new FaultAdmin(client).notice(reports.keySet()).orElse(null),
+                "brokers",
+                brokers);
     }
 
     static boolean isRefused(DescribeLogDirsResponse response) {

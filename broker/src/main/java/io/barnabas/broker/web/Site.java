@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
@@ -96,7 +97,8 @@ public record Site(
 
     /** Connects when the client is first used. */
     Client connect(ClientSecurity security) {
-        var client = new Client(own == null ? brokers.get() : List.of(own), "admin-page", LIMITS, security);
+        var client =
+                new Client(own == null ? brokers.get() : List.of(own), FaultAdmin.WEB_UI_CLIENT_ID, LIMITS, security);
         client.waitForQuotasUntil(client.clock().deadlineIn(QUOTAS_MS));
         if (own != null) {
             client.useAddress(nodeId, own);

@@ -12,6 +12,7 @@ const LISTED = 5;
 /** The state of the whole cluster. */
 export function overview() {
   const tiles = element('div.tiles');
+  const notice = element('div');
   const problems = diagnosis();
   const charts = [
     new Chart('Throughput', [
@@ -31,13 +32,14 @@ export function overview() {
   return {
     title: 'Overview',
     element: element('div', {},
-      element('h1.hidden', {}, 'Overview'), problems.element, tiles, move.element,
+      element('h1.hidden', {}, 'Overview'), notice, problems.element, tiles, move.element,
       element('div.charts', {}, charts.map(chart => chart.element)),
       element('div.halves', {}, busiest, behind)),
     everyMs: 5_000,
     async refresh() {
       const [cluster, {topics}] = await Promise.all([ask('cluster'), ask('topics')]);
       problems.refresh(symptoms(cluster, topics));
+      fill(notice, cluster.faultNotice ? element('p.notice.warning', {}, cluster.faultNotice) : null);
       fill(tiles, summary(cluster, topics));
       this.topics = topics;
       this.measured();

@@ -14,6 +14,7 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerInvoker;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.message.ApiKey;
@@ -96,6 +97,7 @@ class ExchangeTest {
                 new RequestContext(connection, api, (short) version, 1, "client"),
                 new Waiting(api),
                 new Declaration(Access.FOR_ALL, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME),
+                HandlerInvoker.DIRECT,
                 new WireReader(bytes),
                 new Frame(buffer, FrameReservation.NONE));
         return new Exchange(request, heap, () -> {}, 0);

@@ -97,7 +97,7 @@ public final class SimulatedListener {
          * Runs the waiting tasks of this connection. Returns the next bytes for the client, or null if there are none.
          */
         public byte[] send() {
-            if (!active) {
+            if (!active && !channel.hasPendingTasks()) {
                 return null;
             }
             channel.runPendingTasks();

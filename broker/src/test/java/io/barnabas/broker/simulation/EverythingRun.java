@@ -77,6 +77,7 @@ final class EverythingRun {
         if (recipe.has(Ingredient.SEVERAL_DIRECTORIES)) {
             all.put("log.dirs", SimulatedNode.LOG_DIR + ",/more");
         }
+        all.put("test.faults.enable", Boolean.toString(recipe.has(Ingredient.FAULT_RULES)));
         all.put("auto.balance.enable", Boolean.toString(recipe.has(Ingredient.REPAIRS)));
         all.put("auto.balance.interval.ms", "1000");
         all.put("auto.balance.absent.ms", "3000");
@@ -123,6 +124,7 @@ final class EverythingRun {
         backups.ifPresent(BackupDrill::start);
         operator.plan(minInsyncReplicas);
         faults.plan();
+        recipe.plan(Ingredient.FAULT_RULES, 8, () -> PassingFaultRule.add(cluster, recipe));
         time.pass(Recipe.BUSY_MS);
         await("all nodes are back", () -> recipe.isOver() && areAllServing());
         faults.end();

@@ -63,13 +63,15 @@ class EverythingSimulation {
                                 Ingredient.BACKUPS,
                                 Ingredient.RESTORES,
                                 Ingredient.DAMAGED_OBJECTS,
+                                Ingredient.FAULT_RULES,
                                 Ingredient.SCHEMAS)));
     }
 
     /** An elected leader needed objects that the store had lost. In the last, an operator replaced a repair. */
     @Test
     void seedsWithBackupsThatOnceFailedPass() {
-        LongStream.of(1, 6, 63, 1_798_698_596_163L, 72).forEach(seed -> run(seed, Set.of(Ingredient.SCHEMAS)));
+        LongStream.of(1, 6, 63, 1_798_698_596_163L, 72)
+                .forEach(seed -> run(seed, Set.of(Ingredient.SCHEMAS, Ingredient.FAULT_RULES)));
     }
 
     @Test

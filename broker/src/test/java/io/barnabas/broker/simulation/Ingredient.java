@@ -34,7 +34,9 @@ enum Ingredient {
     DAMAGED_OBJECTS,
     FULL_DISKS,
     BAD_DISKS,
-    BAD_NETWORK;
+    BAD_NETWORK,
+    /** The rules of {@code barnabas fault}. */
+    FAULT_RULES;
 
     boolean isFault() {
         return compareTo(POWER_CUTS) >= 0;

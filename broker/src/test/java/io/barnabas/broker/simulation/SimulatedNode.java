@@ -29,6 +29,7 @@ import io.barnabas.broker.controlplane.quorum.ControllerAddresses;
 import io.barnabas.broker.controlplane.quorum.MetadataFeed;
 import io.barnabas.broker.controlplane.quorum.MetadataFollower;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
+import io.barnabas.broker.fault.ActiveRules;
 import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lifelines;
@@ -233,6 +234,10 @@ final class SimulatedNode {
 
     SimulatedProcess process() {
         return process;
+    }
+
+    ActiveRules faultRules() {
+        return broker.faultRules().orElseThrow();
     }
 
     /** Whether the broker has begun to serve clients. */

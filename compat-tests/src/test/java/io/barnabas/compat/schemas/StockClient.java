@@ -46,7 +46,8 @@ public enum StockClient {
         return new ProcessBuilder("node", NODE_SCRIPTS.resolve(script).toString());
     }
 
-    private static ProcessBuilder python(String script) throws IOException {
+    /** The command for a script with Confluent's Python client, which contains librdkafka. */
+    public static ProcessBuilder python(String script) throws IOException {
         var environment = Path.of("target/python").toAbsolutePath();
         install(
                 PYTHON_SCRIPTS.resolve("environment.yml"),

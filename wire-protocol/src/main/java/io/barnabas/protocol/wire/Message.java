@@ -16,4 +16,7 @@ public interface Message {
      * messages.
      */
     default void errorCodes(IntConsumer codes) {}
+
+    /** Sets every error message that a response has in this version. For a response that fails as a whole. */
+    default void explainErrors(String text, short version) {}
 }

@@ -1,6 +1,7 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.FetchRequest;
@@ -150,6 +152,30 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> implements
             earlier.endWait();
         }
         next.answer().whenComplete((response, failure) -> ofFollowers.remove(follower, next));
+    }
+
+    /** The partitions that a request would read, also those that only its session names. Unknown topics have no name. */
+    public List<TopicIdPartition> partitionsOf(RequestContext context, FetchRequest request) {
+        short version = context.apiVersion();
+        var keys = new LinkedHashSet<FetchTarget.Key>();
+        FetchScope.mayRead(
+                        request,
+                        version,
+                        Fetcher.of(request, version, context.principal().text()),
+                        sessions)
+                .forEach(target -> keys.add(target.key()));
+        for (var topic : request.forgottenTopicsData()) {
+            for (int partition : topic.partitions()) {
+                keys.remove(
+                        FetchTarget.Key.of(FetchScope.hasTopicIds(version), topic.topicId(), topic.topic(), partition));
+            }
+        }
+        return keys.stream()
+                .map(key -> new TopicIdPartition(
+                        key.topicId(),
+                        key.topic() == null ? cluster.topicName(key.topicId()) : key.topic(),
+                        key.partition()))
+                .toList();
     }
 
     @Override

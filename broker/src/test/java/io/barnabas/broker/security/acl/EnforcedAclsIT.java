@@ -60,6 +60,7 @@ import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.EndQuorumEpochRequest;
+import io.barnabas.protocol.message.FaultRulesRequest;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchSnapshotRequest;
@@ -169,6 +170,7 @@ class EnforcedAclsIT {
                 "mover");
         var settings = new HashMap<>(secrets);
         settings.put("schema.registry.listeners", "http://127.0.0.1:0");
+        settings.put("test.faults.enable", "true");
         nodes = new GuardedNodes(home, users, settings);
         nodes.startAll();
         for (var name : List.of(TOPIC, HIDDEN)) {
@@ -568,6 +570,7 @@ class EnforcedAclsIT {
                 ApiKey.SCHEMA_TOPIC,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
+                ApiKey.FAULT_RULES,
                 ApiKey.LIST_BACKUPS,
                 ApiKey.SCHEMA_REGISTRY_CALL,
                 ApiKey.BACKUP_JOB,
@@ -617,10 +620,14 @@ class EnforcedAclsIT {
 
     @Test
     @Order(3)
-    void onlyWhoMayAlterTheClusterSeesAndRestoresStrayLogs() throws IOException {
+    void onlyWhoMayAlterTheClusterUsesStrayLogsAndFaultRules() throws IOException {
         var claim = new StrayLogsRequest.StrayLogClaim().path("/").topicId(Uuid.random());
         var ofAdministrators = List.of(
-                new StrayLogsRequest(), new StrayLogsRequest().claims(List.of(claim)), new RestoreTopicRequest());
+                new StrayLogsRequest(),
+                new StrayLogsRequest().claims(List.of(claim)),
+                new RestoreTopicRequest(),
+                new FaultRulesRequest(),
+                new FaultRulesRequest().add(List.of("hold", "client=none")).mayRaiseId(true));
         allow("watcher", AclOperation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
         allow("restorer", AclOperation.ALTER, ResourceType.CLUSTER, CLUSTER);
         for (var user : List.of("nobody", "watcher", "restorer")) {

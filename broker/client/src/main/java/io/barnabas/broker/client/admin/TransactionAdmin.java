@@ -121,7 +121,7 @@ public final class TransactionAdmin {
     }
 
     /** A producer that is not fenced could go on, and commit the second half of its transaction. */
-    private void fence(String id, int timeoutMs) {
+    public void fence(String id, int timeoutMs) {
         var request = new InitProducerIdRequest()
                 .transactionalId(id)
                 .transactionTimeoutMs(Math.min(timeoutMs, Client.REQUEST_TIMEOUT_MS))

@@ -18,6 +18,7 @@ import io.barnabas.broker.client.doctor.Doctor;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.client.doctor.Remedy;
 import io.barnabas.broker.client.doctor.Severity;
+import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.balance.MoveJobNotice;
 import io.barnabas.broker.tool.restore.StrayReplica;
@@ -58,6 +59,7 @@ record ClusterStatus(
             var urls = call.target().local().map(LocalCluster::registryUrls).orElse(List.of());
             LocalRegistry.sentence(urls)
                     .ifPresent(sentence -> report.tell("schemaRegistry", sentence, Map.of("urls", urls)));
+            faultNotice(call, last.get()).ifPresent(report::note);
         }
         List<String> findings = List.of();
         // While nodes are down, further questions would only delay the report.
@@ -74,6 +76,18 @@ record ClusterStatus(
             report.note("\"" + Remedy.line(List.of("doctor"), call.clusterOptions()) + "\" shows causes and remedies.");
         }
         return code;
+    }
+
+    private static Optional<String> faultNotice(ClusterCall call, ClusterState state) {
+        var working = state.nodes().stream()
+                .filter(ClusterState.Node::works)
+                .map(ClusterState.Node::id)
+                .toList();
+        try {
+            return working.isEmpty() ? Optional.empty() : new FaultAdmin(call.client()).notice(working);
+        } catch (ApiException e) {
+            return Optional.empty();
+        }
     }
 
     /** Like the store's problems, they do not change the exit code. */

@@ -197,9 +197,14 @@ final class Call implements AutoCloseable {
     }
 
     Client client() {
+        return client(clientId());
+    }
+
+    /** The id counts only in the first call. */
+    Client client(String clientId) {
         if (client == null) {
             target().notice(changesCluster, streams.progress()).ifPresent(streams.err()::println);
-            client = connect();
+            client = connect(clientId);
             client.onLongWait(streams.err()::println);
             target().checkIdentity(client);
         }
@@ -208,9 +213,16 @@ final class Call implements AutoCloseable {
 
     /** A further client, for another thread. Call {@link #client} first, and close this one. */
     Client connect() {
+        return connect(clientId());
+    }
+
+    private String clientId() {
+        return clientFile().get("client.id").orElse("barnabas");
+    }
+
+    private Client connect(String clientId) {
         // bin/barnabas sets this after it has waited for the build of a broker that starts next.
         int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
-        var clientId = clientFile().get("client.id").orElse("barnabas");
         return platform.connect(target().bootstrap(), clientId, Client.Limits.patient(connectMs, RETRY_MS), security());
     }
 

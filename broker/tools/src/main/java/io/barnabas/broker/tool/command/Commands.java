@@ -30,6 +30,7 @@ public final class Commands {
             "config",
             "user",
             "acl",
+            "fault",
             "doctor",
             "backup",
             "restore",
@@ -63,6 +64,7 @@ public final class Commands {
             case "config" -> ConfigCommands.ALL;
             case "user" -> UserCommands.ALL;
             case "acl" -> AclCommands.ALL;
+            case "fault" -> FaultCommands.ALL;
             case "doctor" -> List.of(DoctorCommand.DOCTOR);
             case "backup" -> List.of(BackupCommands.BACKUP);
             case "restore" -> List.of(BackupCommands.RESTORE);

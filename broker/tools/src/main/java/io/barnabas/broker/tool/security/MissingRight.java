@@ -63,6 +63,16 @@ public final class MissingRight {
         define(new Needs("READ", DESCRIBE, DESCRIBE), "schema status");
         define(new Needs("READ", DESCRIBE, "DESCRIBE and ALTER_CONFIGS"), "schema take-over", "schema release");
         define(new Needs("READ", DESCRIBE, "ALTER"), "transaction abort");
+        define(
+                new Needs(DESCRIBE, "READ", "ALTER"),
+                "fault add",
+                "fault wait",
+                "fault list",
+                "fault remove",
+                "fault clear",
+                "fault move-leader",
+                "fault evict-members",
+                "fault fence-producer");
         define(onAll("ALTER"), "kafka-acls --add", "kafka-acls --remove", "bootstrap-controller");
         define(
                 onAll("ALTER"),

@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.text.DurationParser;
+
 /** Turns config values with units, such as retention.ms=7d, into the numbers that brokers take. */
 public final class ConfigUnits {
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,19}(?:\\.\\d{1,3})?) ?(?:([KMGT])I?B?|B)");

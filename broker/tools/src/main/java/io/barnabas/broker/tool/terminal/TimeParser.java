@@ -4,6 +4,8 @@ import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 
+import io.barnabas.broker.text.DurationParser;
+
 /** Reads a time as people type or paste it: a date, milliseconds since 1970, or how long ago it was. */
 public final class TimeParser {
     private static final int MAX_LENGTH = 100;

@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool.terminal;
+package io.barnabas.broker.text;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -6,19 +6,19 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Reads durations such as "1h30m", "1.5 days" and "PT90M". */
-final class DurationParser {
+public final class DurationParser {
     private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d+)?) *([a-zA-Z]+) *");
     private static final Pattern PARTS = Pattern.compile("-?(?:" + PART.pattern() + "){1,8}");
     private static final Pattern ISO = Pattern.compile("(?i)[-+]?P[-+\\dT].*");
 
     private DurationParser() {}
 
-    static boolean looksLikeOne(String text) {
+    public static boolean looksLikeOne(String text) {
         return ISO.matcher(text).matches() || PARTS.matcher(text).matches();
     }
 
     /** Returns milliseconds, as a double because no duration is too long for it. */
-    static double millis(String text) {
+    public static double millis(String text) {
         if (ISO.matcher(text).matches()) {
             return iso(text);
         }

@@ -1,0 +1,104 @@
+package io.barnabas.broker.fault;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.text.TerminalEscapes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A rule on one broker, with its counts. A request first claims one of the rule's turns, and becomes a hit when the
+ * fault happens. So a test that sees a hit of {@code lose-response} knows that the request has taken effect. Any thread.
+ */
+public final class ActiveRule {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveRule.class);
+
+    private final int id;
+    private final ParsedRule parsed;
+    private final Set<CompletableFuture<Boolean>> waits = new LinkedHashSet<>();
+    private long skipped;
+    private long claimed;
+    private long hits;
+    private boolean isRemoved;
+
+    ActiveRule(int id, ParsedRule parsed) {
+        this.id = id;
+        this.parsed = parsed;
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public String text() {
+        return parsed.text();
+    }
+
+    public synchronized long hits() {
+        return hits;
+    }
+
+    ParsedRule parsed() {
+        return parsed;
+    }
+
+    /** Counts a matching request, and returns whether it is to fail. */
+    synchronized boolean claim() {
+        if (skipped < parsed.skip()) {
+            skipped++;
+            return false;
+        }
+        if (isRemoved || claimed == parsed.times()) {
+            return false;
+        }
+        claimed++;
+        return true;
+    }
+
+    /** Leaves a claimed turn to a later request. */
+    synchronized void giveBack() {
+        claimed--;
+    }
+
+    /** Counts a hit. Returns false if the rule has been removed, and must do nothing any more. */
+    synchronized boolean fire(RequestContext context) {
+        if (!isRemoved) {
+            LOG.info("{} has hit {}", this, TerminalEscapes.name(context.describe()));
+            hits++;
+        }
+        return !isRemoved;
+    }
+
+    /** Returns a wait that ends with true when the rule is removed, unless the caller has ended it. */
+    synchronized CompletableFuture<Boolean> untilRemoved() {
+        if (isRemoved) {
+            return CompletableFuture.completedFuture(true);
+        }
+        var wait = new CompletableFuture<Boolean>();
+        waits.add(wait);
+        var unused = wait.thenRun(() -> forget(wait));
+        return wait;
+    }
+
+    private synchronized void forget(CompletableFuture<Boolean> wait) {
+        waits.remove(wait);
+    }
+
+    void remove() {
+        List<CompletableFuture<Boolean>> ended;
+        synchronized (this) {
+            isRemoved = true;
+            ended = List.copyOf(waits);
+        }
+        ended.forEach(wait -> wait.complete(true));
+    }
+
+    @Override
+    public String toString() {
+        return "Fault rule " + id + " (" + text() + ")";
+    }
+}

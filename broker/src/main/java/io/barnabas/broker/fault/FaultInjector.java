@@ -1,0 +1,117 @@
+package io.barnabas.broker.fault;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.barnabas.broker.client.fault.FaultAdmin;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerInvoker;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsRequest;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/** Finds the rule for each request of a client, and keeps later requests from overtaking one that has a fault. */
+public final class FaultInjector implements HandlerInvoker {
+    private static final Set<String> EXEMPT_CLIENTS = Set.of(FaultAdmin.CLIENT_ID, FaultAdmin.WEB_UI_CLIENT_ID);
+
+    private final ActiveRules rules;
+    private final Cluster cluster;
+    private final Timer timer;
+
+    /** Produce requests overlap. The next one of a connection may begin when this completes, and never if it fails. */
+    private final Map<Connection, CompletableFuture<Void>> turns = Collections.synchronizedMap(new WeakHashMap<>());
+
+    public FaultInjector(ActiveRules rules, Cluster cluster, Timer timer) {
+        this.rules = rules;
+        this.cluster = cluster;
+        this.timer = timer;
+    }
+
+    @Override
+    public CompletionStage<ApiMessage> invoke(
+            Access access,
+            Handler<ApiMessage> handler,
+            RequestContext context,
+            ApiMessage message,
+            long retainedBytes) {
+        var request = new InterceptedRequest(access, handler, context, message, retainedBytes, cluster::topicName);
+        if (isExempt(context, message)) {
+            return request.proceed();
+        }
+        return unlessOutage(handler, context, inTurn(request));
+    }
+
+    private static boolean isExempt(RequestContext context, ApiMessage message) {
+        var software = message instanceof ApiVersionsRequest greeting
+                ? greeting.clientSoftwareName()
+                : context.connection().softwareName();
+        return software.equals(Peers.SOFTWARE_NAME)
+                || (software.startsWith(Peers.SOFTWARE_NAME) && EXEMPT_CLIENTS.contains(context.clientId()));
+    }
+
+    private CompletionStage<ApiMessage> inTurn(InterceptedRequest request) {
+        var turn = turns.get(request.context().connection());
+        if (turn == null || (turn.isDone() && !turn.isCompletedExceptionally())) {
+            return claim(request)
+                    .map(fault -> blockLater(request.context(), fault.apply(request)))
+                    .orElseGet(request::proceed);
+        }
+        return blockLater(
+                request.context(),
+                turn.thenComposeAsync(
+                        ready -> claim(request)
+                                .map(fault -> fault.apply(request))
+                                .orElseGet(request::proceed),
+                        request::resume));
+    }
+
+    private CompletionStage<ApiMessage> blockLater(RequestContext context, CompletionStage<ApiMessage> answer) {
+        if (context.api() == ApiKey.PRODUCE) {
+            var turn = answer.<Void>handle((response, failure) -> {
+                if (CompletableFutures.unwrap(failure) instanceof CloseConnection closed) {
+                    throw closed;
+                }
+                return null;
+            });
+            turns.put(context.connection(), turn.toCompletableFuture());
+        }
+        return answer;
+    }
+
+    private Optional<RequestFault> claim(InterceptedRequest request) {
+        for (var rule : rules.all()) {
+            if (rule.parsed().selectors().match(request, cluster.brokerId()) && rule.claim()) {
+                return Optional.of(new RequestFault(rule, request.handler(), request.context(), timer));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A Fetch that was waiting when an outage began must not bring records during it. */
+    private CompletionStage<ApiMessage> unlessOutage(
+            Handler<ApiMessage> handler, RequestContext context, CompletionStage<ApiMessage> answer) {
+        return answer.thenApply(response -> {
+            for (var rule : rules.all()) {
+                if (rule.parsed().isOutage()
+                        && rule.parsed().selectors().matchHeader(context, cluster.brokerId())
+                        && rule.fire(context)) {
+                    throw new RequestFault(rule, handler, context, timer).lose(response);
+                }
+            }
+            return response;
+        });
+    }
+}
