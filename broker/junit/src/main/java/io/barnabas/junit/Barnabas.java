@@ -26,6 +26,7 @@ public final class Barnabas implements AutoCloseable {
     private final Path folder;
     private final EmbeddedNodes nodes;
     private final ClusterUsers users;
+    private final OpenFaults faults;
 
     private Barnabas(int count, Map<String, String> config, ClusterUsers users) throws IOException {
         this.users = users;
@@ -38,6 +39,7 @@ public final class Barnabas implements AutoCloseable {
             deleteFolder();
             throw e;
         }
+        faults = new OpenFaults(nodes.faults());
     }
 
     /** Starts one broker. Returns once clients are served. */
@@ -199,6 +201,56 @@ public final class Barnabas implements AutoCloseable {
     /** Does what {@link #restart} does, for all nodes that are stopped. */
     public void restartStoppedNodes() {
         nodes.restartStopped();
+    }
+
+    /**
+     * Makes requests fail. Returns when all running brokers have the rule.
+     *
+     * @throws IllegalArgumentException if the rule is wrong, for example because its API lacks a selector
+     */
+    public InjectedFault fault(FaultRule rule) {
+        return faults.add(rule.words());
+    }
+
+    /** Like {@link #fault(FaultRule)}, for a line such as {@code "lose-response api=Produce topic=orders"}. */
+    public InjectedFault fault(String rule) {
+        return faults.add(nodes.faults().wordsOf(rule));
+    }
+
+    /** Removes all rules, whether they have fired or not. */
+    public void clearFaults() {
+        faults.clear();
+    }
+
+    /**
+     * Lets another in-sync replica lead a partition. Returns its id, once all running nodes tell it to clients.
+     *
+     * @throws IllegalStateException if there is no such partition or replica
+     */
+    public int moveLeader(String topic, int partition) {
+        return nodes.faults().moveLeader(Objects.requireNonNull(topic, "topic"), partition);
+    }
+
+    /**
+     * Removes the members of a group, as if their sessions had expired. They cannot commit until they have joined again.
+     *
+     * @throws IllegalStateException if the group has no members
+     */
+    public void evictMembers(String group) {
+        nodes.faults().evictMembers(Objects.requireNonNull(group, "group"));
+    }
+
+    /**
+     * Fences a producer, as a second instance with its id would. Its open transaction is aborted.
+     *
+     * @throws IllegalStateException if no producer has initialized transactions with this id
+     */
+    public void fenceProducer(String transactionalId) {
+        nodes.faults().fenceProducer(Objects.requireNonNull(transactionalId, "transactionalId"));
+    }
+
+    OpenFaults openFaults() {
+        return faults;
     }
 
     @Override

@@ -10,7 +10,9 @@ import java.util.TreeMap;
 
 import io.barnabas.junit.bridge.ClusterUsers;
 import io.barnabas.junit.bridge.EmbeddedNodes;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -27,7 +29,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * static final BarnabasExtension KAFKA = BarnabasExtension.perClass().with("num.partitions", "3");
  * </pre>
  */
-public final class BarnabasExtension implements BeforeAllCallback, ParameterResolver {
+public final class BarnabasExtension
+        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(BarnabasExtension.class);
 
     private final boolean shared;
@@ -98,7 +101,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return cluster().bootstrapServers();
     }
 
-    /** The running cluster, to stop and restart its nodes. */
+    /** The running cluster, to inject faults, and to stop and restart its nodes. */
     public Barnabas cluster() {
         if (running == null) {
             throw new IllegalStateException(
@@ -128,6 +131,23 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         var cluster = store.getOrComputeIfAbsent(isShared ? setup : this, key -> new Running(setup), Running.class);
         context.getStore(NAMESPACE).getOrComputeIfAbsent(cluster, key -> cluster.use());
         running = cluster.barnabas;
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        if (running != null) {
+            running.openFaults().testBegins(context.getUniqueId());
+        }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (running != null) {
+            running.openFaults()
+                    .testEnds(
+                            context.getUniqueId(),
+                            context.getExecutionException().isEmpty());
+        }
     }
 
     private static boolean isNested(ExtensionContext context) {
@@ -199,9 +219,10 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
             barnabas = Barnabas.start(setup.nodes(), setup.config(), setup.users());
         }
 
-        /** Restarts the nodes that earlier classes have stopped, unless another class is still running. */
+        /** Ends the faults of earlier classes and restarts their stopped nodes, unless another class is still running. */
         synchronized Resource use() {
             if (classes == 0) {
+                barnabas.clearFaults();
                 barnabas.restartStoppedNodes();
             }
             classes++;

@@ -27,6 +27,8 @@ public interface EmbeddedNodes {
 
     void restartStopped();
 
+    EmbeddedFaults faults();
+
     void close();
 
     /** The entrance to the broker's class loader. */

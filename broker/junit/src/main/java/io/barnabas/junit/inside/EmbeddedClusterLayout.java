@@ -101,6 +101,7 @@ record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> 
         var keys = new LinkedHashMap<String, String>();
         keys.put("controller.listener.names", "CONTROLLER");
         keys.put("admin.listeners", "");
+        keys.put("test.faults.enable", "true");
         if (count > 1) {
             keys.put("default.replication.factor", replicas);
             keys.put("min.insync.replicas", inSync);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.fault.ActiveRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,11 @@ final class EmbeddedNode {
     /** What the node tells its clients; empty if it is stopped or no broker. */
     Optional<Cluster> view() {
         return Optional.ofNullable(broker).filter(running -> config.isBroker()).map(Broker::cluster);
+    }
+
+    /** Empty if this broker is stopped, or accepts no rules. */
+    Optional<ActiveRules> faultRules() {
+        return Optional.ofNullable(broker).flatMap(Broker::faultRules);
     }
 
     synchronized void start() {

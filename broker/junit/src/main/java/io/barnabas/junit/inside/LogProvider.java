@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
+import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.junit.bridge.BridgedLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -113,7 +114,8 @@ public final class LogProvider implements SLF4JServiceProvider {
             var message = String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments));
             var hidden = HIDDEN.get();
             if (hidden == null || !message.contains(hidden)) {
-                log.write(of(level), message, cause);
+                // Each test has fault injection, and nobody should have to read a warning about that.
+                log.write(of(message.equals(FaultAdmin.NOTICE) ? Level.INFO : level), message, cause);
             }
         }
 

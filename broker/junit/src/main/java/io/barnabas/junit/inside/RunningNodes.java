@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
+import io.barnabas.junit.bridge.EmbeddedFaults;
 import io.barnabas.junit.bridge.EmbeddedNodes;
 import io.barnabas.metadata.image.PartitionImage;
 
@@ -15,17 +16,19 @@ final class RunningNodes implements EmbeddedNodes {
     private final List<EmbeddedNode> brokers;
     private final ReservedPorts ports;
     private final MetadataPropagation views;
+    private final ClusterFaults faults;
     private boolean closed;
 
-    private RunningNodes(EmbeddedClusterLayout layout, ReservedPorts ports) {
+    private RunningNodes(EmbeddedClusterLayout layout, SecuritySetup security, ReservedPorts ports) {
         controllers = layout.controllers();
         brokers = layout.brokers();
         this.ports = ports;
         views = new MetadataPropagation(brokers);
+        faults = new ClusterFaults(brokers, security);
     }
 
     static EmbeddedNodes start(EmbeddedClusterLayout layout, SecuritySetup security, ReservedPorts ports) {
-        var nodes = new RunningNodes(layout, ports);
+        var nodes = new RunningNodes(layout, security, ports);
         try {
             inParallel(nodes.controllers, EmbeddedNode::start);
             nodes.restartStopped();
@@ -107,8 +110,16 @@ final class RunningNodes implements EmbeddedNodes {
     }
 
     private void startAll(List<EmbeddedNode> nodes) {
-        inParallel(nodes, EmbeddedNode::start);
+        inParallel(nodes, node -> {
+            node.start();
+            faults.spreadOpenRules();
+        });
         nodes.forEach(node -> views.awaitInSync(node.id()));
+    }
+
+    @Override
+    public EmbeddedFaults faults() {
+        return faults;
     }
 
     @Override

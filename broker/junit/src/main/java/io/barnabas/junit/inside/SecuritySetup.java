@@ -10,6 +10,7 @@ import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.junit.bridge.ClusterUsers;
@@ -77,12 +78,18 @@ final class SecuritySetup {
         return users.isSecured();
     }
 
+    /** Returns a client that may do everything, and that no fault rule matches. */
+    Client connectAsAdmin(String address) {
+        var login = isOn()
+                ? ClientSecurity.NONE.withPassword("PLAIN", ClusterUsers.ADMIN, users.passwordOf(ClusterUsers.ADMIN))
+                : ClientSecurity.NONE;
+        return new Client(
+                List.of(HostPort.parse(address)), FaultAdmin.CLIENT_ID, Client.Limits.within(PATIENCE_MS), login);
+    }
+
     /** Stores the ACLs, and the passwords for SCRAM, through a running broker. */
     void storeAt(String address) {
-        var asAdmin =
-                ClientSecurity.NONE.withPassword("PLAIN", ClusterUsers.ADMIN, users.passwordOf(ClusterUsers.ADMIN));
-        try (var client = new Client(
-                List.of(HostPort.parse(address)), "barnabas-junit", Client.Limits.within(PATIENCE_MS), asAdmin)) {
+        try (var client = connectAsAdmin(address)) {
             users.passwords().forEach((user, password) -> {
                 for (var scram : ScramAlgorithm.values()) {
                     new UserAdmin(client)
