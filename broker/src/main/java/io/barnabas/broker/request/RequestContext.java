@@ -22,6 +22,8 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
     /** The name of the only resource of type {@link ResourceType#CLUSTER}. */
     static final String CLUSTER_NAME = "kafka-cluster";
 
+    private static final int MAX_LOGGED_ID_CHARS = 256;
+
     /**
      * The context of a request that this node sends to the controller on its own behalf. Such a request needs no
      * permissions.
@@ -180,9 +182,14 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
         return connection.thread();
     }
 
+    /** The client id for a log line. The whole one may have 32 KiB. */
+    public String shortClientId() {
+        return clientId.length() <= MAX_LOGGED_ID_CHARS ? clientId : clientId.substring(0, MAX_LOGGED_ID_CHARS) + "...";
+    }
+
     /** Names the request in a log line. */
     public String describe() {
-        return api + " v" + apiVersion + " (correlation id " + correlationId + ", client id " + clientId + ", from "
-                + clientAddress().getHostAddress() + ")";
+        return api + " v" + apiVersion + " (correlation id " + correlationId + ", client id " + shortClientId()
+                + ", from " + clientAddress().getHostAddress() + ")";
     }
 }

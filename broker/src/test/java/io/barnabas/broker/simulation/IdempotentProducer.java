@@ -21,9 +21,6 @@ final class IdempotentProducer extends PartitionClient {
     private int unanswered;
     private boolean sendsAgain;
     private boolean initializing;
-    /** Whether the broker knows the producer id. Until then a second batch could overtake the first, as in Kafka. */
-    private boolean isKnown;
-
     private long producerId = -1;
     private short epoch;
     private int nextSequence;
@@ -64,9 +61,9 @@ final class IdempotentProducer extends PartitionClient {
         } else if (sendsAgain) {
             if (unanswered == 0) {
                 sendsAgain = false;
-                unacknowledged.stream().limit(isKnown ? MAX_IN_FLIGHT : 1).forEach(this::send);
+                unacknowledged.forEach(this::send);
             }
-        } else if (unacknowledged.size() < (isKnown ? MAX_IN_FLIGHT : 1) && created < count) {
+        } else if (unacknowledged.size() < MAX_IN_FLIGHT && created < count) {
             int records = (int) events.between(1, Math.min(MAX_RECORDS, count - created));
             var values = IntStream.range(created, created + records)
                     .mapToObj(number -> this + "-" + number)
@@ -94,7 +91,6 @@ final class IdempotentProducer extends PartitionClient {
         this.<InitProducerIdResponse>call(request, 4, response -> {
             initializing = false;
             if (response.errorCode() == ErrorCode.NONE.code()) {
-                isKnown = false;
                 producerId = response.producerId();
                 epoch = response.producerEpoch();
                 nextSequence = 0;
@@ -122,10 +118,6 @@ final class IdempotentProducer extends PartitionClient {
         var part = response.responses().get(0).partitionResponses().get(0);
         var error = ErrorCode.of(part.errorCode());
         if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
-            if (!isKnown) {
-                isKnown = true;
-                sendsAgain = true;
-            }
             if (unacknowledged.remove(batch)) {
                 for (int i = 0; i < batch.values.size(); i++) {
                     long offset = part.baseOffset() < 0 ? -1 : part.baseOffset() + i;

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
@@ -42,6 +43,7 @@ final class ListedDifferenceScenarios {
         return List.of(
                 new Scenario("order-of-topic-configs", ListedDifferenceScenarios::orderOfConfigs),
                 new Scenario("order-of-client-quotas", ListedDifferenceScenarios::orderOfQuotas),
+                new Scenario("produce-behind-refused-batch", ListedDifferenceScenarios::behindRefusedBatch),
                 new Scenario("txn-add-no-transactions", ListedDifferenceScenarios::noTransactions),
                 new Scenario("sharegroup-empty-epochs", ListedDifferenceScenarios::epochsOfEmptyGroup),
                 new Scenario("sharegroup-off", ListedDifferenceScenarios::shareGroupsOff));
@@ -89,6 +91,26 @@ final class ListedDifferenceScenarios {
                 .map(entry -> name.apply(entry) + "=" + value.apply(entry))
                 .sorted()
                 .forEach(session.transcript()::note);
+    }
+
+    private static void behindRefusedBatch(Session session) {
+        var topic = session.name("t");
+        session.transcript().note(write(session, topic, 0).name());
+        session.topic(topic, 1);
+        session.call(Session.produce(topic, 0, -1, Session.idempotent(8, 0, 0, "of another producer")), 9);
+        assertEquals(session.expected(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION), write(session, topic, 1));
+        assertEquals(session.expected(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, Errors.NONE), write(session, topic, 0));
+    }
+
+    private static Errors write(Session session, String topic, int sequence) {
+        ProduceResponseData response =
+                session.quietly(Session.produce(topic, 0, -1, Session.idempotent(7, 0, sequence, "a")), 9);
+        return Errors.forCode(response.responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .errorCode());
     }
 
     /** Kafka responds when the last transaction of the request has its result, and so never if there is none. */

@@ -240,6 +240,11 @@ public final class PartitionLog {
         return batch.magic() == RecordBatch.MAGIC && state.producers.isDuplicate(batch);
     }
 
+    /** Whether the log can check the sequence numbers of a producer. Only the log's owner may call this. */
+    public boolean knowsProducer(long producerId) {
+        return state.producers.knows(producerId);
+    }
+
     /** {@link ProducerLedger#startVerification}. Only the log's owner may call this. */
     public long startVerification(long producerId, short epoch, int sequence, boolean supportsEpochBump, long nowMs) {
         return state.producers.startVerification(producerId, epoch, sequence, supportsEpochBump, nowMs);

@@ -131,6 +131,10 @@ public final class ProducerLedger {
         return state != null && state.duplicateOf(batch) != null;
     }
 
+    public boolean knows(long producerId) {
+        return producers.get(producerId) != null;
+    }
+
     /**
      * Checks a batch or marker that a coordinator on this broker writes.
      *

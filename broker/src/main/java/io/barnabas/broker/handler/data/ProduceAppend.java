@@ -8,6 +8,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.telemetry.ExpiredWaits;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.RecordError;
@@ -23,6 +24,9 @@ final class ProduceAppend implements Runnable, Completion {
     private final ProduceCall call;
     private final Partition partition;
     private final ByteBuffer batches;
+    /** The log moves the position of the buffer. */
+    private final int batchAt;
+
     private final PartitionProduceResponse response;
     /** Null if the batch belongs to no transaction. */
     private TransactionalAppends transaction;
@@ -36,6 +40,7 @@ final class ProduceAppend implements Runnable, Completion {
         this.call = call;
         this.partition = partition;
         this.batches = batches;
+        this.batchAt = batches.position();
         this.response = response;
     }
 
@@ -89,6 +94,11 @@ final class ProduceAppend implements Runnable, Completion {
     }
 
     private void append(long verificationGuard) {
+        var earlier = errorOfOvertakenBatch();
+        if (earlier != ErrorCode.NONE) {
+            finish(earlier);
+            return;
+        }
         begun = true;
         int sizeBytes = batches.remaining();
         var result = partition.append(
@@ -112,6 +122,13 @@ final class ProduceAppend implements Runnable, Completion {
         if (!finished && !call.allInsync() && partition.isHandingOver()) {
             call.limitWait(List.of(this));
         }
+    }
+
+    private ErrorCode errorOfOvertakenBatch() {
+        long producerId = ProduceChecks.producerId(batches);
+        return producerId == RecordBatch.NO_PRODUCER_ID || partition.log().knowsProducer(producerId)
+                ? ErrorCode.NONE
+                : call.refusedBatches().errorBefore(call.context(), partition.id(), batches);
     }
 
     private void count(AppendResult.Rejected rejected, int sizeBytes) {
@@ -219,6 +236,14 @@ final class ProduceAppend implements Runnable, Completion {
         try {
             if (error != ErrorCode.NONE) {
                 call.reject(response, partition.name(), error);
+            }
+            if (response.errorCode() != ErrorCode.NONE.code()) {
+                call.refusedBatches()
+                        .add(
+                                call.context(),
+                                partition.id(),
+                                batches.duplicate().position(batchAt),
+                                ErrorCode.of(response.errorCode()));
             }
         } finally {
             call.finishedOne();

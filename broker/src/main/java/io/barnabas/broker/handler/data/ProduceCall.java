@@ -32,6 +32,7 @@ final class ProduceCall {
     private final RequestContext context;
     private final short acks;
     private final Cluster cluster;
+    private final RefusedBatches refusedBatches;
     private final ProduceResponse response = new ProduceResponse().responses(new ArrayList<>(1));
     private final LocalWorkFuture<ProduceResponse> answer = new LocalWorkFuture<>();
     private final AtomicInteger unfinished = new AtomicInteger();
@@ -43,7 +44,8 @@ final class ProduceCall {
     private int timeoutMs;
     private ExpiredWaits expired;
 
-    ProduceCall(RequestContext context, short acks, Cluster cluster) {
+    ProduceCall(RequestContext context, short acks, Cluster cluster, RefusedBatches refusedBatches) {
+        this.refusedBatches = refusedBatches;
         this.context = context;
         this.acks = acks;
         this.cluster = cluster;
@@ -51,6 +53,10 @@ final class ProduceCall {
 
     RequestContext context() {
         return context;
+    }
+
+    RefusedBatches refusedBatches() {
+        return refusedBatches;
     }
 
     boolean allInsync() {
@@ -124,7 +130,7 @@ final class ProduceCall {
     /** Closes the connection, because that is the only way to report an error to a client that gets no response. */
     static CloseConnection closing(RequestContext context, ErrorCode error) {
         return new CloseConnection("a Produce request with acks=0 (correlation id " + context.correlationId()
-                + ", client id " + context.clientId() + ") failed with " + error);
+                + ", client id " + context.shortClientId() + ") failed with " + error);
     }
 
     void reject(PartitionProduceResponse part, ErrorCode error, String message) {

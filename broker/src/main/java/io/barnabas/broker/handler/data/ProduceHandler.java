@@ -56,6 +56,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
 
     private final Partitions partitions;
     private final Cluster cluster;
+    private final RefusedBatches refusedBatches = new RefusedBatches();
     private final TransactionalAppends.Settings transactions;
 
     /**
@@ -100,7 +101,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
 
     @Override
     public CompletionStage<ProduceResponse> handle(RequestContext context, ProduceRequest request) {
-        var call = new ProduceCall(context, request.acks(), cluster);
+        var call = new ProduceCall(context, request.acks(), cluster, refusedBatches);
         ErrorCode refusal = refusal(request);
         var appends = new ArrayList<ProduceAppend>(1);
         TransactionalAppends transaction = null;
@@ -111,8 +112,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
             for (PartitionProduceData partition : topic.partitionData()) {
                 var response = new PartitionProduceResponse().index(partition.index());
                 topicResponse.partitionResponses().add(response);
-                var batches = Objects.requireNonNullElse(partition.records(), RecordBytes.EMPTY)
-                        .buffer();
+                var batches = batchesOf(partition);
                 boolean isTransactional = ProduceChecks.isTransactional(batches);
                 if (isTransactional && !mayUse(context, request.transactionalId())) {
                     return refused(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
@@ -124,6 +124,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
                 var id = new TopicIdPartition(topic.topicId(), name, partition.index());
                 var append = append(call, id, batches, response, refusal);
                 if (append == null) {
+                    refusedBatches.add(context, id, batches, ErrorCode.of(response.errorCode()));
                     continue;
                 }
                 appends.add(append);
@@ -170,6 +171,11 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
         return request.acks() == 0
                 ? CompletableFuture.failedFuture(ProduceCall.closing(context, error))
                 : CompletableFuture.completedFuture(failure(context, request, error));
+    }
+
+    private static ByteBuffer batchesOf(PartitionProduceData partition) {
+        return Objects.requireNonNullElse(partition.records(), RecordBytes.EMPTY)
+                .buffer();
     }
 
     private static boolean mayUse(RequestContext context, String transactionalId) {
@@ -251,6 +257,11 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
         for (TopicProduceData topic : request.topicData()) {
             var topicResponse = new TopicProduceResponse().name(topic.name()).topicId(topic.topicId());
             for (PartitionProduceData partition : topic.partitionData()) {
+                refusedBatches.add(
+                        context,
+                        new TopicIdPartition(topic.topicId(), topic.name(), partition.index()),
+                        batchesOf(partition),
+                        error);
                 topicResponse
                         .partitionResponses()
                         .add(new PartitionProduceResponse()

@@ -89,7 +89,10 @@ class ProduceCallTest {
         var connection = new Connection(1, "L", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
         var cluster = new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline);
         var call = new ProduceCall(
-                new RequestContext(connection, ApiKey.PRODUCE, (short) 9, 1, "client"), (short) 1, cluster);
+                new RequestContext(connection, ApiKey.PRODUCE, (short) 9, 1, "client"),
+                (short) 1,
+                cluster,
+                new RefusedBatches());
         var topic = call.addTopic(new TopicProduceData(), "t");
         var appends = new ArrayList<ProduceAppend>();
         for (int i = 0; i < batches.length; i++) {

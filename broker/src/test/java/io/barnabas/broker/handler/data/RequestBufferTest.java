@@ -69,7 +69,7 @@ class RequestBufferTest {
         var connection = new Connection(1, "L", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
         var context = new RequestContext(connection, ApiKey.PRODUCE, (short) 9, 1, "client");
         var cluster = Cluster.withoutReplicas(1, "cluster");
-        var call = new ProduceCall(context, (short) -1, cluster);
+        var call = new ProduceCall(context, (short) -1, cluster, new RefusedBatches());
         var buffer = Batches.of("a record");
         call.answer().thenAccept(answer -> overwrite(answer, buffer));
         var append = new ProduceAppend(call, partition, buffer.duplicate(), response);

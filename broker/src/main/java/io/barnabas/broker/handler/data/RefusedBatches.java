@@ -1,0 +1,83 @@
+package io.barnabas.broker.handler.data;
+
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import io.barnabas.broker.client.ErrorCategories;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.record.RecordBatch;
+
+/**
+ * Keeps the batches that a producer has in flight from overtaking one that was refused with a temporary error. A log
+ * takes any sequence number from a producer that it does not know, and could then never take the retry. See
+ * decisions/0079. Any thread.
+ */
+final class RefusedBatches {
+    /** An entry is needed only until the next requests of its connection have arrived. */
+    private static final int MAX_ENTRIES = 10_000;
+
+    private static final short FIRST_TOPIC_ID_VERSION = 13;
+
+    /** It has only a hash of the topic, because a client may send very long names. */
+    private record BatchStream(long connectionId, int topicHash, int partition, long producerId, short epoch)
+            implements Comparable<BatchStream> {
+        private static final Comparator<BatchStream> ORDER = Comparator.comparingLong(BatchStream::connectionId)
+                .thenComparingInt(BatchStream::topicHash)
+                .thenComparingInt(BatchStream::partition)
+                .thenComparingLong(BatchStream::producerId)
+                .thenComparingInt(BatchStream::epoch);
+
+        /** Keeps the map fast if a client sends batches with equal hash codes. */
+        @Override
+        public int compareTo(BatchStream other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private record LastRefusal(int sequence, ErrorCode error) {}
+
+    private final Map<BatchStream, LastRefusal> refusals = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Remembers the refusal if the batch has a producer id, and will be sent again. */
+    void add(RequestContext context, TopicIdPartition partition, ByteBuffer batch, ErrorCode error) {
+        if (!ErrorCategories.isTemporary(error)
+                || batch.remaining() < RecordBatch.HEADER_SIZE_BYTES
+                || ProduceChecks.producerId(batch) == RecordBatch.NO_PRODUCER_ID) {
+            return;
+        }
+        synchronized (this) {
+            refusals.put(
+                    streamOf(context, partition, batch), new LastRefusal(ProduceChecks.baseSequence(batch), error));
+            if (refusals.size() > MAX_ENTRIES) {
+                refusals.remove(refusals.keySet().iterator().next());
+            }
+        }
+    }
+
+    /**
+     * The error of the refused batch that this one would overtake, or NONE. A producer begins its retries with its oldest
+     * batch, so one that does not follow the last refused one overtakes nothing.
+     */
+    synchronized ErrorCode errorBefore(RequestContext context, TopicIdPartition partition, ByteBuffer batch) {
+        var last = refusals.isEmpty() ? null : refusals.get(streamOf(context, partition, batch));
+        // Sequence numbers wrap to 0.
+        int ahead = last == null ? 0 : (ProduceChecks.baseSequence(batch) - last.sequence()) & Integer.MAX_VALUE;
+        return ahead > 0 && ahead < Integer.MAX_VALUE / 2 ? last.error() : ErrorCode.NONE;
+    }
+
+    private static BatchStream streamOf(RequestContext context, TopicIdPartition partition, ByteBuffer batch) {
+        int topicHash = context.apiVersion() < FIRST_TOPIC_ID_VERSION
+                ? partition.topic().hashCode()
+                : partition.topicId().hashCode();
+        return new BatchStream(
+                context.connection().id(),
+                topicHash,
+                partition.partition(),
+                ProduceChecks.producerId(batch),
+                ProduceChecks.producerEpoch(batch));
+    }
+}
