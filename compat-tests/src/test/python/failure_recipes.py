@@ -36,6 +36,17 @@ class FailureRecipes(unittest.TestCase):
         fault("remove", rule)  # Fails if the rule has never fired.
         self.assertEqual(1 if idempotent else 2, self.committed_records())
 
+    def test_refused_first_batch_is_not_overtaken(self):
+        producer = Producer({**CLUSTER, "transactional.id": self.topic, "batch.num.messages": 1})
+        producer.init_transactions(PATIENCE_S)
+        rule = fault("add", "error NOT_ENOUGH_REPLICAS api=Produce times=3")
+        producer.begin_transaction()
+        for number in range(8):
+            producer.produce(self.topic, str(number))
+        producer.commit_transaction(PATIENCE_S)
+        fault("remove", rule)
+        self.assertEqual(8, self.committed_records())
+
     def test_lost_commit(self):
         producer = self.in_transaction()
         rule = fault("add", "lose-response api=EndTxn")

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import io.barnabas.junit.bridge.ClusterUsers;
 import io.barnabas.junit.bridge.EmbeddedNodes;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -30,7 +31,11 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * </pre>
  */
 public final class BarnabasExtension
-        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
+        implements BeforeAllCallback,
+                BeforeEachCallback,
+                AfterTestExecutionCallback,
+                AfterEachCallback,
+                ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(BarnabasExtension.class);
 
     private final boolean shared;
@@ -140,8 +145,19 @@ public final class BarnabasExtension
         }
     }
 
+    /** A rule that stayed longer could block a client that {@code @AfterEach} closes. */
+    @Override
+    public void afterTestExecution(ExtensionContext context) {
+        endFaults(context);
+    }
+
+    /** For a test whose {@code @BeforeEach} has failed, and for the rules of {@code @AfterEach}. */
     @Override
     public void afterEach(ExtensionContext context) {
+        endFaults(context);
+    }
+
+    private void endFaults(ExtensionContext context) {
         if (running != null) {
             running.openFaults()
                     .testEnds(

@@ -50,7 +50,7 @@ public final class FaultRule {
         return of(api, "delay", time.toMillis() + "ms");
     }
 
-    /** The request waits until the rule is removed. It has no effect if its client disconnects before that. */
+    /** The request waits until the rule is removed. It is usually dropped if its client disconnects before that. */
     public static FaultRule hold(KafkaApi api) {
         return of(api, "hold");
     }

@@ -1,6 +1,6 @@
 package io.barnabas.junit;
 
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +10,11 @@ import io.barnabas.junit.bridge.EmbeddedFaults;
 
 /** Ends the faults that a test leaves open, but not those of a test that runs beside it on the same cluster. */
 final class OpenFaults {
+    /** Inherited, because JUnit runs a test with a preemptive timeout in a new thread. */
+    private static final ThreadLocal<String> CURRENT_TEST = new InheritableThreadLocal<>();
+
     private final EmbeddedFaults cluster;
-    private final Map<String, Thread> runningTests = new HashMap<>();
+    private final Set<String> runningTests = new HashSet<>();
 
     /** For each fault, the running tests that may have added it. Empty if it was added outside of any. */
     private final Map<InjectedFault, Set<String>> owners = new LinkedHashMap<>();
@@ -22,18 +25,16 @@ final class OpenFaults {
 
     synchronized InjectedFault add(List<String> words) {
         var fault = new InjectedFault(cluster.add(words));
-        var tests = new HashMap<>(runningTests);
-        // Another thread, such as that of a listener, may work for any of them.
-        if (tests.containsValue(Thread.currentThread())) {
-            tests.values().retainAll(Set.of(Thread.currentThread()));
-        }
         owners.keySet().removeIf(earlier -> !earlier.isOpen());
-        owners.put(fault, tests.keySet());
+        var test = CURRENT_TEST.get();
+        // An older thread, such as that of a listener, may work for any test.
+        owners.put(fault, new HashSet<>(runningTests.contains(test) ? Set.of(test) : runningTests));
         return fault;
     }
 
     synchronized void testBegins(String id) {
-        runningTests.put(id, Thread.currentThread());
+        runningTests.add(id);
+        CURRENT_TEST.set(id);
     }
 
     /** A test that has passed so far fails if one of its faults has never fired. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +82,24 @@ class FailureRecipesTest {
         var failure = assertThrows(ExecutionException.class, producer.send(order)::get);
         assertInstanceOf(NotEnoughReplicasException.class, failure.getCause());
         assertEquals(0, committedRecords());
+    }
+
+    @Test
+    void aRefusedFirstBatchIsNotOvertaken() throws Exception {
+        var producer = producer("batch.size", 0);
+        kafka.fault("error NOT_ENOUGH_REPLICAS api=Produce topic=" + topic);
+        var sent = Stream.generate(() -> producer.send(order)).limit(8).toList();
+        for (int i = 0; i < sent.size(); i++) {
+            assertEquals(i, sent.get(i).get().offset());
+        }
+    }
+
+    @Test
+    void anErrorInMetadataReachesTheApplication() {
+        kafka.fault("error TOPIC_AUTHORIZATION_FAILED api=Metadata always topic=" + topic);
+        var failure =
+                assertThrows(ExecutionException.class, producer("acks", "all").send(order)::get);
+        assertInstanceOf(TopicAuthorizationException.class, failure.getCause());
     }
 
     @Test

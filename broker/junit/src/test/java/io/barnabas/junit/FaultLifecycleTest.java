@@ -17,6 +17,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
@@ -62,7 +63,8 @@ class FaultLifecycleTest {
         var other = CompletableFuture.supplyAsync(
                         () -> {
                             kafka.openFaults().testBegins("other");
-                            return kafka.fault("hold client=other");
+                            return assertTimeoutPreemptively(
+                                    Duration.ofMinutes(1), () -> kafka.fault("hold client=other"));
                         },
                         task -> new Thread(task).start())
                 .join();

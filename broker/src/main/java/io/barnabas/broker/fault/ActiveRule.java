@@ -46,13 +46,17 @@ public final class ActiveRule {
         return parsed;
     }
 
+    synchronized boolean hasTurnLeft() {
+        return !isRemoved && claimed < parsed.times();
+    }
+
     /** Counts a matching request, and returns whether it is to fail. */
     synchronized boolean claim() {
         if (skipped < parsed.skip()) {
             skipped++;
             return false;
         }
-        if (isRemoved || claimed == parsed.times()) {
+        if (!hasTurnLeft()) {
             return false;
         }
         claimed++;
@@ -64,13 +68,14 @@ public final class ActiveRule {
         claimed--;
     }
 
-    /** Counts a hit. Returns false if the rule has been removed, and must do nothing any more. */
+    /** Counts a hit. Returns false if the rule has been removed, or if the client has left and would not see the fault. */
     synchronized boolean fire(RequestContext context) {
-        if (!isRemoved) {
-            LOG.info("{} has hit {}", this, TerminalEscapes.name(context.describe()));
-            hits++;
+        if (isRemoved || context.connection().isClosed()) {
+            return false;
         }
-        return !isRemoved;
+        LOG.info("{} has hit {}", this, TerminalEscapes.name(context.describe()));
+        hits++;
+        return true;
     }
 
     /** Returns a wait that ends with true when the rule is removed, unless the caller has ended it. */
@@ -84,6 +89,7 @@ public final class ActiveRule {
         return wait;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Each wait is equal only to itself.
     private synchronized void forget(CompletableFuture<Boolean> wait) {
         waits.remove(wait);
     }

@@ -2,7 +2,6 @@ package io.barnabas.broker.fault;
 
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +16,9 @@ import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerInvoker;
+import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
-import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -31,8 +30,10 @@ public final class FaultInjector implements HandlerInvoker {
     private final Cluster cluster;
     private final Timer timer;
 
-    /** Produce requests overlap. The next one of a connection may begin when this completes, and never if it fails. */
+    /** Appends and commits overlap. The next one of a connection may begin when this completes, and never if it fails. */
     private final Map<Connection, CompletableFuture<Void>> turns = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private record BegunRequest(CompletionStage<ApiMessage> answer, boolean hasFault) {}
 
     public FaultInjector(ActiveRules rules, Cluster cluster, Timer timer) {
         this.rules = rules;
@@ -65,39 +66,41 @@ public final class FaultInjector implements HandlerInvoker {
     private CompletionStage<ApiMessage> inTurn(InterceptedRequest request) {
         var turn = turns.get(request.context().connection());
         if (turn == null || (turn.isDone() && !turn.isCompletedExceptionally())) {
-            return claim(request)
-                    .map(fault -> blockLater(request.context(), fault.apply(request)))
-                    .orElseGet(request::proceed);
+            var begun = begin(request);
+            if (begun.hasFault()) {
+                blockLater(request, begun.answer());
+            }
+            return begun.answer();
         }
-        return blockLater(
-                request.context(),
-                turn.thenComposeAsync(
-                        ready -> claim(request)
-                                .map(fault -> fault.apply(request))
-                                .orElseGet(request::proceed),
-                        request::resume));
+        var later = turn.thenApplyAsync(ready -> begin(request), request::resume);
+        // Requests without a fault overlap again, or a busy producer would stay slow for ever.
+        blockLater(
+                request,
+                later.thenCompose(
+                        begun -> begun.hasFault() ? begun.answer() : CompletableFuture.completedFuture(null)));
+        return later.thenCompose(BegunRequest::answer);
     }
 
-    private CompletionStage<ApiMessage> blockLater(RequestContext context, CompletionStage<ApiMessage> answer) {
-        if (context.api() == ApiKey.PRODUCE) {
-            var turn = answer.<Void>handle((response, failure) -> {
+    private void blockLater(InterceptedRequest request, CompletionStage<ApiMessage> until) {
+        if (request.handler().declaration().ordering() == Ordering.OVERLAPPING) {
+            var turn = until.<Void>handle((response, failure) -> {
                 if (CompletableFutures.unwrap(failure) instanceof CloseConnection closed) {
                     throw closed;
                 }
                 return null;
             });
-            turns.put(context.connection(), turn.toCompletableFuture());
+            turns.put(request.context().connection(), turn.toCompletableFuture());
         }
-        return answer;
     }
 
-    private Optional<RequestFault> claim(InterceptedRequest request) {
+    private BegunRequest begin(InterceptedRequest request) {
         for (var rule : rules.all()) {
-            if (rule.parsed().selectors().match(request, cluster.brokerId()) && rule.claim()) {
-                return Optional.of(new RequestFault(rule, request.handler(), request.context(), timer));
+            if (rule.hasTurnLeft() && rule.parsed().selectors().match(request, cluster.brokerId()) && rule.claim()) {
+                return new BegunRequest(
+                        new RequestFault(rule, request.handler(), request.context(), timer).apply(request), true);
             }
         }
-        return Optional.empty();
+        return new BegunRequest(request.proceed(), false);
     }
 
     /** A Fetch that was waiting when an outage began must not bring records during it. */

@@ -28,7 +28,7 @@ final class FaultRuleParser {
     private static final List<String> KEYS =
             List.of("api", "topic", "partition", "group", "client", "user", "node", "times", "skip", ALWAYS);
     private static final String ACTIONS =
-            "A rule begins with error, error-after, lose-response, disconnect, delay or hold.";
+            "A rule begins with error, error-after, lose-response, disconnect, delay or hold. An outage is \"disconnect always\".";
 
     private final Deque<String> unread;
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -59,6 +59,12 @@ final class FaultRuleParser {
                 values.get("user"),
                 number("node", 0));
         checkSelectors(action, selectors.api());
+        require(
+                selectors.api() != ApiKey.METADATA
+                        || !action.hasError()
+                        || error == ErrorCode.REBOOTSTRAP_REQUIRED
+                        || selectors.topic() != null,
+                "An error in Metadata needs a topic, unless it is REBOOTSTRAP_REQUIRED.");
         boolean isAlways = values.containsKey(ALWAYS);
         var times = number("times", 1);
         require(!isAlways || times == null, "Give either times or always.");
@@ -85,7 +91,7 @@ final class FaultRuleParser {
                 name,
                 Stream.of(ErrorCode.values()).filter(error -> error != ErrorCode.NONE),
                 ErrorCode::name,
-                "Use a name of Kafka's protocol, such as NOT_ENOUGH_REPLICAS.");
+                "Use a name of Kafka's protocol, such as NOT_ENOUGH_REPLICAS or REQUEST_TIMED_OUT.");
     }
 
     private static long delayMs(String text) {
@@ -104,7 +110,11 @@ final class FaultRuleParser {
     private void readValue(String word) {
         var parts = word.split("=", 2);
         var key = find(
-                "selector", parts[0], KEYS.stream(), name -> name, "A rule can have " + String.join(", ", KEYS) + ".");
+                "selector",
+                parts[0],
+                KEYS.stream(),
+                name -> name,
+                "A rule can have " + String.join(", ", KEYS) + ", as in api=Produce.");
         var value = parts.length == 1 ? "" : parts[1];
         require(
                 value.isEmpty() == key.equals(ALWAYS),
@@ -163,7 +173,9 @@ final class FaultRuleParser {
             var apis = RequestSubjects.apisWith(key);
             require(
                     apis.isEmpty() || apis.contains(api),
-                    api.title() + " has no selector " + key + ". Select by client or user, or choose one of "
+                    api.title() + " has no selector " + key + ". Select by "
+                            + (RequestSubjects.apisWith("topic").contains(api) ? "topic, " : "")
+                            + "client or user, or choose one of "
                             + apis.stream().map(ApiKey::title).collect(Collectors.joining(", ")) + ".");
         }
     }
@@ -178,7 +190,7 @@ final class FaultRuleParser {
         }
         var help = Spelling.nearest(typed, byName.keySet())
                 .or(() -> byName.keySet().stream()
-                        .filter(known -> typed.length() > 2 && (known.contains(typed) || typed.contains(known)))
+                        .filter(known -> typed.length() > 2 && (known.startsWith(typed) || typed.contains(known)))
                         .findFirst())
                 .map(known -> "Did you mean " + name.apply(byName.get(known)) + "?")
                 .orElse(advice);

@@ -1,6 +1,5 @@
 package io.barnabas.broker.fault;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,8 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.FetchableTopicResponse;
+import io.barnabas.protocol.message.MetadataRequest;
+import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
@@ -25,8 +26,8 @@ import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.RecordBytes;
 
 /**
- * Builds the responses that carry a rule's error. In Produce and Fetch, only the selected partitions get it. This edits
- * requests and responses, so that the handlers need no hook. A response is null for Produce with acks=0.
+ * Builds the responses that carry a rule's error. In Produce, Fetch and Metadata, only the selected parts get it. This
+ * edits requests and responses, so that the handlers need no hook. A response is null for Produce with acks=0.
  */
 record InjectedErrors(ActiveRule rule, InterceptedRequest request) {
     /** Answers the request so that what the rule selects has no effect. */
@@ -37,7 +38,11 @@ record InjectedErrors(ActiveRule rule, InterceptedRequest request) {
         if (request.message() instanceof FetchRequest fetch && !isErrorOfFetchSession()) {
             return refuseReads(fetch);
         }
-        return CompletableFuture.completedFuture(failure());
+        if (request.message() instanceof MetadataRequest metadata
+                && rule.parsed().error() != ErrorCode.REBOOTSTRAP_REQUIRED) {
+            return refuseTopic(metadata);
+        }
+        return CompletableFuture.completedFuture(failure(request.message()));
     }
 
     /** Whether the selected writes of the request have taken effect. */
@@ -57,44 +62,62 @@ record InjectedErrors(ActiveRule rule, InterceptedRequest request) {
             selected(produced).forEach(this::fail);
             return produced;
         }
-        return failure();
+        return failure(request.message());
     }
 
-    private ApiMessage failure() {
+    private ApiMessage failure(ApiMessage refused) {
         var response = request.handler()
-                .failure(request.context(), request.message(), rule.parsed().error());
+                .failure(request.context(), refused, rule.parsed().error());
         if (response != null) {
             response.explainErrors(explanation(), request.context().apiVersion());
         }
         return response;
     }
 
+    /** The handler must learn of the refused batches, so that later ones of their producer do not overtake them. */
     private CompletionStage<ApiMessage> refuseWrites(ProduceRequest produce) {
-        var refused = new ArrayList<TopicProduceResponse>();
+        var selected = new ProduceRequest().acks(produce.acks());
         for (var topic : produce.topicData()) {
             var parts = topic.partitionData().stream()
                     .collect(
                             Collectors.partitioningBy(part -> isSelected(topic.name(), topic.topicId(), part.index())));
             topic.partitionData(parts.get(false));
-            refused.add(new TopicProduceResponse()
-                    .name(topic.name())
-                    .topicId(topic.topicId())
-                    .partitionResponses(parts.get(true).stream()
-                            .map(part -> fail(new PartitionProduceResponse().index(part.index())))
-                            .toList()));
+            selected.topicData()
+                    .add(new ProduceRequest.TopicProduceData()
+                            .name(topic.name())
+                            .topicId(topic.topicId())
+                            .partitionData(parts.get(true)));
         }
+        var refused = (ProduceResponse) failure(selected);
         return request.proceed()
-                .thenApply(response -> response == null ? null : withRefused((ProduceResponse) response, refused));
+                .thenApply(response -> response == null ? null : merged((ProduceResponse) response, refused));
     }
 
-    /** The handler has answered for each topic, also if none of its partitions was left. */
-    private static ProduceResponse withRefused(ProduceResponse response, List<TopicProduceResponse> refused) {
-        var byTopic = refused.stream().collect(Collectors.groupingBy(topic -> keyOf(topic.name(), topic.topicId())));
-        for (var topic : response.responses()) {
-            byTopic.get(keyOf(topic.name(), topic.topicId()))
-                    .forEach(same -> topic.partitionResponses().addAll(same.partitionResponses()));
-        }
-        return response;
+    private static ProduceResponse merged(ProduceResponse response, ProduceResponse refused) {
+        var topics = new LinkedHashMap<Object, TopicProduceResponse>();
+        Stream.concat(response.responses().stream(), refused.responses().stream())
+                .forEach(topic -> topics.computeIfAbsent(
+                                keyOf(topic.name(), topic.topicId()), key -> new TopicProduceResponse()
+                                        .name(topic.name())
+                                        .topicId(topic.topicId()))
+                        .partitionResponses()
+                        .addAll(topic.partitionResponses()));
+        return response.responses(List.copyOf(topics.values()));
+    }
+
+    /** Clients ignore a response without brokers, so the error goes into a real one. */
+    private CompletionStage<ApiMessage> refuseTopic(MetadataRequest metadata) {
+        metadata.allowAutoTopicCreation(false);
+        return request.proceed()
+                .thenApply(MetadataResponse.class::cast)
+                .thenApply(response -> response.topics(response.topics().stream()
+                        .map(topic -> isSelected(topic.name(), topic.topicId(), 0)
+                                ? new MetadataResponse.MetadataResponseTopic()
+                                        .name(topic.name())
+                                        .topicId(topic.topicId())
+                                        .errorCode(rule.parsed().error().code())
+                                : topic)
+                        .toList()));
     }
 
     private Stream<PartitionProduceResponse> selected(ProduceResponse response) {
@@ -102,9 +125,9 @@ record InjectedErrors(ActiveRule rule, InterceptedRequest request) {
                 .filter(part -> isSelected(topic.name(), topic.topicId(), part.index())));
     }
 
-    private PartitionProduceResponse fail(PartitionProduceResponse part) {
+    private void fail(PartitionProduceResponse part) {
         part.explainErrors(explanation(), request.context().apiVersion());
-        return part.errorCode(rule.parsed().error().code())
+        part.errorCode(rule.parsed().error().code())
                 .baseOffset(-1)
                 .logAppendTimeMs(-1)
                 .logStartOffset(-1);
@@ -170,7 +193,8 @@ record InjectedErrors(ActiveRule rule, InterceptedRequest request) {
         return rule.parsed().selectors().include(request.partition(topic, topicId, index));
     }
 
+    /** The text of the rule may name a topic that the client must not see. */
     private String explanation() {
-        return rule + " has caused this error.";
+        return "Fault rule " + rule.id() + " has caused this error.";
     }
 }

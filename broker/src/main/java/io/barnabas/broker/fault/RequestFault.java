@@ -1,5 +1,6 @@
 package io.barnabas.broker.fault;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -28,15 +29,21 @@ record RequestFault(ActiveRule rule, Handler<ApiMessage> handler, RequestContext
             case LOSE_RESPONSE ->
                 afterHandler(
                         request,
-                        FaultAction.WRITES.contains(context.api()) ? errors::hasSucceeded : any -> true,
+                        response -> response != null
+                                && (!FaultAction.WRITES.contains(context.api()) || errors.hasSucceeded(response)),
                         response -> CompletableFuture.failedFuture(lose(response)));
-            case DELAY -> afterHandler(request, any -> true, this::delay);
+            case DELAY -> afterHandler(request, Objects::nonNull, this::delay);
         };
     }
 
     private CompletionStage<ApiMessage> beforeHandler(
             InterceptedRequest request, Supplier<CompletionStage<ApiMessage>> fault) {
-        return rule.fire(context) ? fault.get() : request.proceed();
+        if (rule.fire(context)) {
+            return fault.get();
+        }
+        rule.giveBack();
+        // What a client has left behind must not slip past the rule.
+        return context.connection().isClosed() ? CompletableFuture.failedFuture(lose(null)) : request.proceed();
     }
 
     /** A write that fails by itself is no hit, or a test would pass without the duplicate that it has asked for. */

@@ -39,7 +39,7 @@ public final class Connection {
     /** By owner; null until there is a task. */
     private Map<Object, Runnable> whenClosed;
 
-    private boolean closed;
+    private volatile boolean closed;
 
     /** Null for the connection's own thread. */
     private volatile BiConsumer<Cost, Runnable> resumption;
@@ -187,6 +187,10 @@ public final class Connection {
             }
             whenClosed.put(owner, task);
         }
+    }
+
+    public boolean isClosed() {
+        return closed;
     }
 
     /** The client has disconnected. Called on the connection's thread. */

@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,10 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
+import io.barnabas.protocol.message.OffsetCommitRequest;
+import io.barnabas.protocol.message.OffsetCommitResponse;
+import io.barnabas.protocol.message.OffsetFetchRequest;
+import io.barnabas.protocol.message.OffsetFetchResponse;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
@@ -113,7 +118,7 @@ class FaultInjectionIT {
                             .map(part -> part.index() + " " + ErrorCode.of(part.errorCode()))
                             .toList());
             assertEquals(
-                    version < 8 ? null : rule + " has caused this error.",
+                    version < 8 ? null : "Fault rule " + rule.id() + " has caused this error.",
                     parts.get(1).errorMessage());
             assertEquals(List.of(1L, written), ends());
             assertEquals(1, log.lines(rule + " has hit").size());
@@ -243,7 +248,72 @@ class FaultInjectionIT {
         var rule = add("error GROUP_AUTHORIZATION_FAILED api=FindCoordinator group=shop");
         var response = client.call(new FindCoordinatorRequest().key("shop"), version, FindCoordinatorResponse.class);
         assertEquals(ErrorCode.GROUP_AUTHORIZATION_FAILED.code(), response.errorCode());
-        assertEquals(version > 0, response.toString().contains(rule.toString()), response.toString());
+        assertEquals(version > 0, response.toString().contains("Fault rule " + rule.id()), response.toString());
+    }
+
+    @Test
+    void aCommitDoesNotOvertakeAHeldOne() throws IOException {
+        var find = new FindCoordinatorRequest().key(topic);
+        Wait.until(() -> client.call(find, 3, FindCoordinatorResponse.class).errorCode() == 0
+                && committed().errorCode() == 0);
+        var hold = add("hold api=OffsetCommit group=" + topic);
+        var sent = new ArrayList<Integer>();
+        for (long offset : List.of(10L, 20L)) {
+            var offsets = new OffsetCommitRequest.OffsetCommitRequestTopic()
+                    .name(topic)
+                    .partitions(
+                            List.of(new OffsetCommitRequest.OffsetCommitRequestPartition().committedOffset(offset)));
+            sent.add(client.send(new OffsetCommitRequest().groupId(topic).topics(List.of(offsets)), 8));
+        }
+        Wait.until(() -> hold.hits() == 1);
+        add("error UNSTABLE_OFFSET_COMMIT api=OffsetFetch");
+        assertEquals(
+                ErrorCode.UNSTABLE_OFFSET_COMMIT.code(),
+                committed().topics().get(0).partitions().get(0).errorCode());
+        rules.remove(hold.id());
+        for (int id : sent) {
+            client.receive(ApiKey.OFFSET_COMMIT, 8, id, OffsetCommitResponse.class);
+        }
+        assertEquals(20, committed().topics().get(0).partitions().get(0).committedOffset());
+    }
+
+    private OffsetFetchResponse committed() throws IOException {
+        try (var other = new RawClient(broker.port())) {
+            var asked =
+                    new OffsetFetchRequest.OffsetFetchRequestTopic().name(topic).partitionIndexes(List.of(0));
+            return other.call(
+                    new OffsetFetchRequest().groupId(topic).topics(List.of(asked)), 7, OffsetFetchResponse.class);
+        }
+    }
+
+    @Test
+    void aClientThatHasLeftIsNoHit() throws IOException {
+        try (var log = CapturedLog.of("io.barnabas.broker.network.ResponseSequencer")) {
+            var delay = add("delay 1h api=Produce");
+            var error = add("error INVALID_RECORD api=Produce");
+            sendTogether(2);
+            Wait.until(() -> delay.hits() == 1);
+            client.close();
+            Wait.until(() -> !log.lines("fault rule " + error.id()).isEmpty());
+            assertEquals(0, error.hits());
+            assertEquals(List.of(1L, 0L), ends());
+        }
+    }
+
+    @Test
+    void aRepeatedTopicDoesNotMultiplyTheErrors() throws IOException {
+        add("error NOT_ENOUGH_REPLICAS api=Produce partition=0 topic=" + topic);
+        var topics =
+                new ArrayList<>(Collections.nCopies(100, produce(0).topicData().get(0)));
+        // Without a transactional id, this batch lets the whole request fail.
+        topics.addAll(produce(1).topicData());
+        topics.get(100).partitionData().get(0).records(RecordBytes.of(Batches.transactional(7, 0, 0, "a kettle")));
+        var response = client.call(produce().topicData(topics), PRODUCE, ProduceResponse.class);
+        assertEquals(
+                101,
+                response.responses().stream()
+                        .mapToInt(each -> each.partitionResponses().size())
+                        .sum());
     }
 
     private static ActiveRule add(String line) {

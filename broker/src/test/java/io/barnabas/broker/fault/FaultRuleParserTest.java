@@ -48,6 +48,7 @@ class FaultRuleParserTest {
             error NONE api=Produce                            | There is no error "NONE".
             error NOT_ENOUGH_REPLICAS                         | error needs an API
             error-after REQUEST_TIMED_OUT api=Fetch           | only for Produce, OffsetCommit and EndTxn
+            error UNKNOWN_SERVER_ERROR api=Metadata           | needs a topic
             hold api=Prodcue                                  | Did you mean Produce?
             hold api=FaultRules                               | There is no API
             hold api=SaslAuthenticate                         | do not apply to authentication
@@ -57,7 +58,7 @@ class FaultRuleParserTest {
             hold topic=a,b                                    | the name of one topic
             hold topic=a topic=b                              | topic is given twice
             hold partition=0                                  | partition needs a topic
-            hold api=Fetch group=shop                         | Fetch has no selector group. Select by client
+            hold api=Fetch group=shop                         | Fetch has no selector group. Select by topic, client
             hold api=EndTxn topic=orders                      | EndTxn has no selector topic
             hold api=Metadata topic=orders partition=0        | Metadata has no selector partition
             hold group="my shop                               | The quote after group= is not closed

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 @Tag("long")
 @Tag("suite-browser")
+@SuppressWarnings("try") // Closing a cluster may be interrupted.
 class FaultNoticeBrowserIT {
     @Test
     void theOverviewWarnsOfFaultInjection(@TempDir Path home) throws Exception {

@@ -178,7 +178,10 @@ final class OffsetFetchHandler extends AbstractHandler<OffsetFetchRequest> {
         // Old clients do not retry this request after COORDINATOR_NOT_AVAILABLE.
         var known = error == ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : error;
         var failed = new OffsetFetchResponseGroup().groupId(group.groupId());
-        if (context.apiVersion() >= FIRST_GROUP_ERROR_VERSION) {
+        // Clients look for these errors, which a fault rule may ask for, only at the partitions.
+        boolean isOfPartitions = group.topics() != null
+                && (error == ErrorCode.UNSTABLE_OFFSET_COMMIT || error == ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+        if (context.apiVersion() >= FIRST_GROUP_ERROR_VERSION && !isOfPartitions) {
             return failed.errorCode(known.code());
         }
         for (var topic : group.topics()) {

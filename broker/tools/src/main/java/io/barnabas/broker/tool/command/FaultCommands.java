@@ -84,6 +84,9 @@ final class FaultCommands {
             // A container advertises the port that its host has published, which is closed inside of it.
             client.useAddress(brokers.get(0).brokerId(), given.get(0));
         }
+        brokers.stream().filter(broker -> broker.isFenced()).forEach(broker -> call.streams()
+                .err()
+                .println("Broker " + broker.brokerId() + " is fenced, so its rules and hits are left out."));
         return new FaultAdmin(client);
     }
 
@@ -155,8 +158,9 @@ final class FaultCommands {
 
     private static void removeAll(Call call, FaultAdmin admin, List<ClusterRule> rules) {
         admin.remove(rules.stream().map(ClusterRule::id).toList());
-        rules.forEach(rule ->
-                call.out().println("Removed " + name(rule) + (rule.hits() == 0 ? ", which has never fired." : ".")));
+        rules.forEach(rule -> call.out()
+                .println("Removed " + name(rule)
+                        + (rule.hits() == 0 ? ", which has never fired on a running broker." : ".")));
     }
 
     private static void moveLeader(Call call) {
@@ -181,7 +185,7 @@ final class FaultCommands {
                 .findFirst()
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.RESOURCE_NOT_FOUND,
-                        "There is no rule " + id + ". A broker forgets its rules when it stops."));
+                        "There is no rule " + id + ". \"barnabas fault list\" shows the ids."));
     }
 
     private static String name(ClusterRule rule) {

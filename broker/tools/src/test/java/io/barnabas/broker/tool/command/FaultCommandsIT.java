@@ -1,8 +1,5 @@
 package io.barnabas.broker.tool.command;
 
-import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.ErrorCode;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +11,15 @@ import io.barnabas.broker.testing.ManualShareMember;
 import io.barnabas.broker.testing.ManualStreamsMember;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class FaultCommandsIT {
