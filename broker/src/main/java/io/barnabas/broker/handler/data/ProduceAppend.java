@@ -24,9 +24,6 @@ final class ProduceAppend implements Runnable, Completion {
     private final ProduceCall call;
     private final Partition partition;
     private final ByteBuffer batches;
-    /** The log moves the position of the buffer. */
-    private final int batchAt;
-
     private final PartitionProduceResponse response;
     /** Null if the batch belongs to no transaction. */
     private TransactionalAppends transaction;
@@ -40,7 +37,6 @@ final class ProduceAppend implements Runnable, Completion {
         this.call = call;
         this.partition = partition;
         this.batches = batches;
-        this.batchAt = batches.position();
         this.response = response;
     }
 
@@ -109,6 +105,8 @@ final class ProduceAppend implements Runnable, Completion {
                 NO_MARKER,
                 partition.clock().nowMs(),
                 this);
+        // The log has read past the batch, whose header is needed again if the append fails later.
+        batches.position(batches.limit() - sizeBytes);
         if (result instanceof AppendResult.Rejected rejected) {
             count(rejected, sizeBytes);
             refuse(rejected);
@@ -238,12 +236,7 @@ final class ProduceAppend implements Runnable, Completion {
                 call.reject(response, partition.name(), error);
             }
             if (response.errorCode() != ErrorCode.NONE.code()) {
-                call.refusedBatches()
-                        .add(
-                                call.context(),
-                                partition.id(),
-                                batches.duplicate().position(batchAt),
-                                ErrorCode.of(response.errorCode()));
+                call.refusedBatches().add(call.context(), partition.id(), batches, ErrorCode.of(response.errorCode()));
             }
         } finally {
             call.finishedOne();
