@@ -96,7 +96,7 @@ record RequestFault(ActiveRule rule, Handler<ApiMessage> handler, RequestContext
         return pause;
     }
 
-    /** As in Kafka, an error closes the connection if the request gets no response, as with acks=0. */
+    /** A request with acks=0 has no response to carry an error, so its connection closes, as in Kafka. */
     private ApiMessage orClose(ApiMessage response) {
         if (response == null) {
             throw lose(null);

@@ -105,7 +105,7 @@ final class ProduceAppend implements Runnable, Completion {
                 NO_MARKER,
                 partition.clock().nowMs(),
                 this);
-        // The log has read past the batch, whose header is needed again if the append fails later.
+        // Rewind the buffer, because RefusedBatches reads the batch header if the append fails later.
         batches.position(batches.limit() - sizeBytes);
         if (result instanceof AppendResult.Rejected rejected) {
             count(rejected, sizeBytes);

@@ -22,7 +22,7 @@ final class RefusedBatches {
 
     private static final short FIRST_TOPIC_ID_VERSION = 13;
 
-    /** It has only a hash of the topic, because a client may send very long names. */
+    /** The batches of one producer for one partition. The topic is hashed, because its name may be very long. */
     private record BatchStream(long connectionId, int topicHash, int partition, long producerId, short epoch)
             implements Comparable<BatchStream> {
         private static final Comparator<BatchStream> ORDER = Comparator.comparingLong(BatchStream::connectionId)

@@ -11,7 +11,7 @@ final class ErrorCodesEmitter {
     private final Schemas.Message message;
     private final Source out;
 
-    /** A method that has a statement for some fields, and calls itself for the nested structs that have such fields. */
+    /** A method to generate. It runs a statement for each matching field, also in nested structs. */
     private record VisitingMethod(
             String name,
             String parameters,

@@ -65,7 +65,7 @@ public record FaultAdmin(Client client) {
         return List.copyOf(byId.values());
     }
 
-    /** If a broker does not take the rule, it is removed from the others. */
+    /** Adds a rule to all running brokers. If one of them fails, the rule is removed from the others. */
     public ClusterRule add(List<String> words) {
         var before = askEnabled(new FaultRulesRequest());
         var brokers = List.copyOf(before.keySet());
