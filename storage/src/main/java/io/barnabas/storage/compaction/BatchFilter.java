@@ -3,6 +3,7 @@ package io.barnabas.storage.compaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.TimestampType;
 import io.barnabas.storage.log.CompactionLeftovers;
+import io.barnabas.storage.log.WaitingBytes;
 import io.barnabas.storage.producer.LastRecord;
 
 /**
@@ -34,6 +36,10 @@ final class BatchFilter {
     private final long deleteRetentionMs;
     private final long nowMs;
     private final long maxHeapBytes;
+    private final WaitingTally waiting = new WaitingTally();
+    /** For each producer with an open transaction, whether any of its batches has stayed. */
+    private final Map<Long, Boolean> keepsData = new HashMap<>();
+
     private long recordsRead;
     private long recordsKept;
     private long keyless;
@@ -80,7 +86,7 @@ final class BatchFilter {
 
     /** @param endOffset the offset up to which the log is compacted now */
     CompactionLeftovers remains(long endOffset) {
-        return new CompactionLeftovers(Math.min(markerOffset, endOffset), heldRecords, firstHeldOffset);
+        return new CompactionLeftovers(Math.min(markerOffset, endOffset), heldRecords, firstHeldOffset, waiting.all());
     }
 
     /**
@@ -89,6 +95,19 @@ final class BatchFilter {
      * @throws io.barnabas.protocol.record.CorruptRecordsException if the records are damaged
      */
     ByteBuffer filter(RecordBatch batch) throws IOException {
+        var kept = keptBytes(batch);
+        if (batch.isControl()) {
+            // The next compaction will find this marker needless.
+            if (Boolean.FALSE.equals(keepsData.remove(batch.producerId())) && kept != null) {
+                waiting.add(new WaitingBytes(false, WaitingBytes.NO_HORIZON, batch.lastOffset(), kept.remaining()));
+            }
+        } else if (batch.isTransactional()) {
+            keepsData.merge(batch.producerId(), kept != null, Boolean::logicalOr);
+        }
+        return kept;
+    }
+
+    private ByteBuffer keptBytes(RecordBatch batch) throws IOException {
         boolean needlessMarker = batch.isControl() && transactions.isNeedless(batch);
         boolean discards = batch.isControl() ? needlessMarker && markerMayGo(batch) : transactions.isAborted(batch);
         boolean mustStay = isLastOfProducer(batch) || batch.nextOffset() == highWatermark;
@@ -116,11 +135,27 @@ final class BatchFilter {
                 firstHeldOffset = Math.min(firstHeldOffset, batch.baseOffset());
             }
         }
-        boolean startsHorizon = batch.deleteHorizonMs().isEmpty() && expiring > 0 && isWithinLimit(batch);
-        if (kept.size() == batch.count() && !startsHorizon) {
-            return batch.bytes();
+        boolean startsHorizon = horizonMs(batch) == WaitingBytes.NO_HORIZON && expiring > 0 && isWithinLimit(batch);
+        var bytes =
+                kept.size() == batch.count() && !startsHorizon ? batch.bytes() : rebuilt(batch, kept, startsHorizon);
+        if (expiring > 0) {
+            long horizonMs = startsHorizon ? nowMs + deleteRetentionMs : horizonMs(batch);
+            waiting.add(new WaitingBytes(
+                    needlessMarker && horizonMs != WaitingBytes.NO_HORIZON, horizonMs, batch.lastOffset(), (long)
+                            (bytes.remaining() * (needlessMarker ? 1 : shareOfTombstones(kept)))));
         }
-        return rebuilt(batch, kept, startsHorizon);
+        return bytes;
+    }
+
+    private static double shareOfTombstones(List<Record> records) {
+        double all = 0;
+        double tombstones = 0;
+        for (var record : records) {
+            long bytes = RecordBatchBuilder.contentBytes(record.key(), record.value(), record.headers());
+            all += bytes;
+            tombstones += record.hasValue() ? 0 : bytes;
+        }
+        return tombstones / all;
     }
 
     private ByteBuffer emptied(RecordBatch batch) {
@@ -145,8 +180,14 @@ final class BatchFilter {
     }
 
     private static boolean hasHorizonUpTo(RecordBatch batch, long timeMs) {
-        var horizon = batch.deleteHorizonMs();
-        return horizon.isPresent() && horizon.getAsLong() <= timeMs;
+        long horizonMs = horizonMs(batch);
+        return horizonMs != WaitingBytes.NO_HORIZON && horizonMs <= timeMs;
+    }
+
+    /** A negative one has overflowed when Kafka set it, so it is set again. */
+    private static long horizonMs(RecordBatch batch) {
+        long storedMs = batch.deleteHorizonMs().orElse(-1);
+        return storedMs < 0 ? WaitingBytes.NO_HORIZON : storedMs;
     }
 
     private boolean isLastOfProducer(RecordBatch batch) {

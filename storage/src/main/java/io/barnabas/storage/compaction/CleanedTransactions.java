@@ -34,12 +34,25 @@ final class CleanedTransactions {
     private final Set<Long> committing = new HashSet<>();
     private TransactionIndex kept;
 
+    /** The same state, for a trial that writes nothing. */
+    CleanedTransactions copy() {
+        var copy = new CleanedTransactions();
+        copy.ahead.addAll(ahead);
+        copy.committing.addAll(committing);
+        aborting.forEach((id, aborted) -> {
+            var same = new Aborted(aborted.transaction);
+            same.hasData = aborted.hasData;
+            copy.aborting.put(id, same);
+        });
+        return copy;
+    }
+
     /** Adds aborted transactions whose records may follow. A transaction may be added twice. */
     void expect(List<AbortedTransaction> aborted) {
         ahead.addAll(aborted);
     }
 
-    /** Sets the transaction index of the new segment. It receives the aborted transactions whose markers are kept. */
+    /** Sets the transaction index of the new segment. It receives the aborted transactions whose markers are kept. Null for none. */
     void keepIn(TransactionIndex index) {
         kept = index;
     }

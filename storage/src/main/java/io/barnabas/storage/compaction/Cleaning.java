@@ -3,11 +3,13 @@ package io.barnabas.storage.compaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.PartitionLog;
-import io.barnabas.storage.segment.BatchScan;
+import io.barnabas.storage.producer.LastRecord;
 import io.barnabas.storage.segment.Segment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Cleaning {
     private static final Logger LOG = LoggerFactory.getLogger(Cleaning.class);
-    private static final int MAX_TIMESTAMP_AT = 35;
 
     private final CompactionPlan plan;
     private final CleaningContext context;
@@ -27,7 +28,12 @@ final class Cleaning {
     private final PartitionLog log;
     private final CleanedTransactions transactions = new CleanedTransactions();
     private final ByteBuffer out;
+    private OffsetMap latest;
+    private Map<Long, LastRecord> producers;
     private BatchFilter filter;
+    /** The first segment that was left out for lack of space; null if none was. */
+    private Segment leftOut;
+
     private long bytesRead;
     private long bytesWritten;
 
@@ -93,26 +99,22 @@ final class Cleaning {
     }
 
     private Report clean() throws IOException, CleaningStoppedException {
-        var latest = new DirtyKeys(plan, context).read();
-        long endOffset = Math.max(latest.latestOffset() + 1, plan.firstDirtyOffset());
-        var producers = context.onOwner(log, log::lastRecords);
-        filter = new BatchFilter(
-                latest,
-                transactions,
-                producers,
-                limit,
-                log.view().highWatermark(),
-                plan.config().deleteRetentionMs(),
-                context.nowMs(),
-                BatchFilter.MAX_HEAP_BYTES);
+        latest = new DirtyKeys(plan, context).read();
+        long endOffset = latest.latestOffset() + 1;
+        producers = context.onOwner(log, log::lastRecords);
+        filter = newFilter(transactions, limit);
         makeDurable();
-        var groups = SegmentGroups.of(
-                source(endOffset),
-                plan.config().segmentBytes(),
-                plan.config().segmentIndexBytes(),
-                plan.firstUncleanableOffset());
-        for (var group : groups) {
+        for (var group : SegmentGroups.of(source(endOffset), plan.config(), plan.firstUncleanableOffset())) {
             clean(group);
+        }
+        if (leftOut != null) {
+            if (bytesWritten < bytesRead) {
+                throw new CleaningStoppedException("It begins again, with the space that it has freed");
+            }
+            throw new StorageException(
+                    "What must stay of the segment at offset " + leftOut.baseOffset()
+                            + " does not fit on the disk of log directory " + log.directory(),
+                    null);
         }
         context.onOwner(log, () -> {
             log.cleanedUpTo(endOffset, filter.remains(endOffset), plan.truncations());
@@ -127,6 +129,18 @@ final class Cleaning {
                 filter.recordsKept(),
                 filter.keyless(),
                 latest.utilization());
+    }
+
+    private BatchFilter newFilter(CleanedTransactions known, RemovalLimit removal) {
+        return new BatchFilter(
+                latest,
+                known,
+                producers,
+                removal,
+                log.view().highWatermark(),
+                plan.config().deleteRetentionMs(),
+                context.nowMs(),
+                BatchFilter.MAX_HEAP_BYTES);
     }
 
     /**
@@ -149,7 +163,54 @@ final class Cleaning {
         if (log.isGone()) {
             throw changed();
         }
-        ensureRoom(group);
+        long sourceBytes = group.stream().mapToLong(Segment::sizeBytes).sum();
+        var reserve = log.directory().reserve();
+        if (leftOut == null && sourceBytes <= reserve.roomToCompact()) {
+            replace(group);
+            return;
+        }
+        log.deleteRetiredFiles();
+        // After a segment was left out, the compaction must be repeated anyway. Until then it only frees space.
+        if (keepsAtMost(group, Math.min(reserve.roomToCompact(), leftOut == null ? Long.MAX_VALUE : sourceBytes - 1))) {
+            replace(group);
+            log.deleteRetiredFiles();
+        } else if (group.size() > 1) {
+            for (var segment : group) {
+                clean(List.of(segment));
+            }
+        } else {
+            leaveOut(group.get(0));
+        }
+    }
+
+    /** Counts before anything is written, because a hopeless attempt would take the free space from all other topics. */
+    private boolean keepsAtMost(List<Segment> group, long maxBytes) throws IOException, CleaningStoppedException {
+        var known = transactions.copy();
+        var trial = newFilter(known, leftOut == null ? limit : RemovalLimit.UNKNOWN);
+        var age = new AgeKeeper(group, plan.config(), context.nowMs());
+        long[] leftBytes = {maxBytes};
+        scan(group, known, batch -> {
+            var kept = keptOf(batch, trial, age);
+            leftBytes[0] -= kept == null ? 0 : kept.remaining();
+            return leftBytes[0] >= 0;
+        });
+        return leftBytes[0] >= 0;
+    }
+
+    /** The segment may have records that later tombstones and markers belong to, so these must all stay. */
+    private void leaveOut(Segment segment) throws IOException, CleaningStoppedException {
+        if (leftOut == null) {
+            leftOut = segment;
+            filter = newFilter(transactions, RemovalLimit.UNKNOWN);
+        }
+        transactions.keepIn(null);
+        scan(List.of(segment), transactions, batch -> {
+            var unused = batch.isControl() ? transactions.isNeedless(batch) : transactions.isAborted(batch);
+            return true;
+        });
+    }
+
+    private void replace(List<Segment> group) throws IOException, CleaningStoppedException {
         var cleaned = log.createCleanedSegment(group.get(0).baseOffset());
         try {
             write(group, cleaned);
@@ -169,23 +230,11 @@ final class Cleaning {
         log.forceDirectory();
     }
 
-    private void ensureRoom(List<Segment> group) throws StorageException {
-        long sourceBytes = group.stream().mapToLong(Segment::sizeBytes).sum();
-        long neededBytes = Math.min(sourceBytes, plan.config().segmentBytes());
-        if (!log.directory().reserve().hasRoomFor(neededBytes)) {
-            throw new StorageException(
-                    "It needs up to " + neededBytes + " bytes, more than log directory " + log.directory()
-                            + " can spare",
-                    null);
-        }
-    }
-
     /**
      * Deletes the files of the unfinished segment. This is safe even if the directory belongs to another log by now,
      * because nobody else compacts this partition meanwhile.
      */
     private void giveUp(Segment cleaned) {
-        out.clear();
         try {
             cleaned.deleteFiles();
         } catch (IOException e) {
@@ -198,81 +247,36 @@ final class Cleaning {
     }
 
     private void write(List<Segment> group, Segment cleaned) throws IOException, CleaningStoppedException {
+        var writer = new CleanedSegmentWriter(cleaned, plan, out);
+        var age = new AgeKeeper(group, plan.config(), context.nowMs());
         transactions.keepIn(cleaned.transactionIndex());
+        scan(group, transactions, batch -> {
+            bytesRead += batch.sizeBytes();
+            var kept = keptOf(batch, filter, age);
+            if (kept != null) {
+                context.throttle(kept.remaining());
+                bytesWritten += kept.remaining();
+                writer.append(kept, batch.lastOffset());
+            }
+            return true;
+        });
+        writer.finish(age);
+    }
+
+    private static ByteBuffer keptOf(RecordBatch batch, BatchFilter filter, AgeKeeper age) throws IOException {
+        var kept = filter.filter(batch);
+        return kept != null ? kept : age.inPlaceOf(batch);
+    }
+
+    private void scan(List<Segment> group, CleanedTransactions known, CheckedBatches.Reader reader)
+            throws IOException, CleaningStoppedException {
         for (int i = 0; i < group.size(); i++) {
             var segment = group.get(i);
             long end = i + 1 < group.size() ? group.get(i + 1).baseOffset() : segment.readNextOffset();
-            transactions.expect(DirtyKeys.aborted(plan, segment.baseOffset(), end));
-            copy(segment, cleaned);
-        }
-        writeOut(cleaned);
-        if (cleaned.sizeBytes() == 0) {
-            cleaned.createFiles();
-        }
-        cleaned.seal();
-        cleaned.force(true);
-    }
-
-    private void copy(Segment segment, Segment cleaned) throws IOException, CleaningStoppedException {
-        if (segment.sizeBytes() == 0) {
-            return;
-        }
-        var channel = segment.log().acquire();
-        try {
-            var scan = new BatchScan(
-                    channel, 0, segment.sizeBytes(), context.settings().bufferBytes());
-            while (scan.next()) {
-                context.goOn();
-                if (log.directory().reserve().refusesAll()) {
-                    throw new StorageException(
-                            "The disk of log directory " + log.directory() + " became full during the compaction",
-                            null);
-                }
-                var batch = scan.batch();
-                context.throttle(batch.sizeBytes());
-                bytesRead += batch.sizeBytes();
-                if (!batch.crcIsValid()) {
-                    throw new CorruptRecordsException("The batch at offset " + batch.baseOffset() + " (" + segment
-                            + ", position " + scan.position() + ") does not match its checksum");
-                }
-                var kept = filter.filter(batch);
-                if (kept != null) {
-                    append(kept, batch.lastOffset(), cleaned);
-                }
+            known.expect(DirtyKeys.aborted(plan, segment.baseOffset(), end));
+            if (!CheckedBatches.read(segment, 0, context, reader)) {
+                return;
             }
-            if (scan.position() != segment.sizeBytes()) {
-                throw new CorruptRecordsException(
-                        "No complete batch at position " + scan.position() + " of " + segment);
-            }
-        } finally {
-            segment.log().release();
-        }
-    }
-
-    private void append(ByteBuffer kept, long lastOffset, Segment cleaned)
-            throws IOException, CleaningStoppedException {
-        int sizeBytes = kept.remaining();
-        context.throttle(sizeBytes);
-        bytesWritten += sizeBytes;
-        int position = Math.addExact(cleaned.sizeBytes(), out.position());
-        long maxTimestampMs = kept.getLong(kept.position() + MAX_TIMESTAMP_AT);
-        cleaned.note(
-                position, sizeBytes, lastOffset, maxTimestampMs, plan.config().indexIntervalBytes());
-        if (sizeBytes > out.remaining()) {
-            writeOut(cleaned);
-        }
-        if (sizeBytes > out.capacity()) {
-            cleaned.write(new ByteBuffer[] {kept}, 1, sizeBytes);
-        } else {
-            out.put(kept);
-        }
-    }
-
-    private void writeOut(Segment cleaned) throws IOException {
-        if (out.position() > 0) {
-            out.flip();
-            cleaned.write(new ByteBuffer[] {out}, 1, out.remaining());
-            out.clear();
         }
     }
 }

@@ -17,6 +17,7 @@ import io.barnabas.storage.segment.Segment;
  * @param config the log's configuration at that moment
  * @param firstDirtyOffset where the last compaction ended
  * @param firstUncleanableOffset base offset of the first segment to leave alone
+ * @param mayRun whether everything up to the first dirty offset may be rewritten
  * @param cleanBytes bytes of the segments that were compacted before
  * @param cleanableBytes bytes of the dirty segments
  * @param delayMs for how long the log has exceeded {@code max.compaction.lag.ms}; 0 if it has not
@@ -28,6 +29,7 @@ record CompactionPlan(
         LogConfig config,
         long firstDirtyOffset,
         long firstUncleanableOffset,
+        boolean mayRun,
         long cleanBytes,
         long cleanableBytes,
         long delayMs,
@@ -54,6 +56,7 @@ record CompactionPlan(
                 config,
                 dirty,
                 uncleanable,
+                limit >= dirty && uncleanable >= dirty,
                 bytes(between(segments, -1, dirty)),
                 bytes(between(segments, Math.min(dirty, uncleanable), uncleanable)),
                 delayMs(segments, dirty, activeBase, nowMs, config.maxCompactionLagMs()),
@@ -69,7 +72,7 @@ record CompactionPlan(
     private static long firstTooYoung(List<Segment> segments, long dirty, long activeBase, long bornBeforeMs)
             throws IOException {
         for (var segment : between(segments, dirty, activeBase)) {
-            if (segment.largestTimestampMs(segment.sizeBytes()) > bornBeforeMs) {
+            if (segment.largestTimestampMs() > bornBeforeMs) {
                 return segment.baseOffset();
             }
         }
@@ -116,8 +119,24 @@ record CompactionPlan(
         return (double) cleanableBytes / (cleanBytes + cleanableBytes);
     }
 
-    /** Whether the log should be compacted now, by its topic's configuration. */
+    /**
+     * Whether the new records call for a compaction now. A full disk takes no more of them, so it would never reach the
+     * ratio.
+     */
     boolean isWorthwhile() {
-        return cleanableBytes > 0 && (delayMs > 0 || dirtyRatio() > config.minCleanableDirtyRatio());
+        return cleanableBytes > 0
+                && (delayMs > 0
+                        || dirtyRatio() > config.minCleanableDirtyRatio()
+                        || isUnfinished()
+                        || log.directory().reserve().refusesClients());
+    }
+
+    /** A compaction ends within a segment if its key map is full. */
+    private boolean isUnfinished() {
+        return firstDirtyOffset > view.localStartOffset()
+                && between(view.segments(), firstDirtyOffset, Long.MAX_VALUE)
+                                .get(0)
+                                .baseOffset()
+                        < firstDirtyOffset;
     }
 }

@@ -23,14 +23,16 @@ public record CompactionSettings(
     public static final CompactionSettings DEFAULT =
             new CompactionSettings(1, 128L << 20, 0.9, 512 << 10, Double.MAX_VALUE, 15_000);
 
-    /** Keys that one thread's map may hold. */
-    long maxKeys() {
-        return Math.max(1, (long) (OffsetMap.slotsIn(dedupeBufferBytes / Math.max(1, threads)) * loadFactor));
+    /** An empty map for one thread. If the heap cannot spare the configured size, a compaction needs more passes. */
+    OffsetMap newMap() {
+        int slots = maxSlots();
+        return new OffsetMap(slots, Math.max(1, (long) (slots * loadFactor)));
     }
 
-    /** Slots that one thread's map may have. */
+    /** Slots that one thread's map may have now. */
     int maxSlots() {
-        return OffsetMap.slotsIn(dedupeBufferBytes / Math.max(1, threads));
+        long allBytes = Math.min(dedupeBufferBytes, OffsetMap.finalBytes(HeapShare.COMPACTION_KEYS.bytes()));
+        return OffsetMap.slotsIn(allBytes / Math.max(1, threads));
     }
 
     /** The size of each of a thread's two buffers. All buffers together take at most 1/16 of the heap. */

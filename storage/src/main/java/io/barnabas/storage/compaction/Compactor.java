@@ -2,6 +2,7 @@ package io.barnabas.storage.compaction;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,7 +15,9 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.Throttle;
+import io.barnabas.storage.log.CompactionLeftovers;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.WaitingBytes;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import org.slf4j.Logger;
@@ -26,7 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
-    private static final long PUT_OFF_MS = 60_000;
+    private static final long RETRY_WITHOUT_SPACE_MS = TimeUnit.MINUTES.toMillis(1);
+    /** Retention or DeleteRecords may have removed the damage by then. */
+    private static final long RETRY_AFTER_ERROR_MS = TimeUnit.HOURS.toMillis(1);
 
     private final LogStore store;
     private final Supplier<? extends Collection<PartitionLog>> logs;
@@ -35,13 +40,10 @@ public final class Compactor {
     private final Clock clock;
     private final Throttle throttle;
     private final Set<TopicPartition> busy = ConcurrentHashMap.newKeySet();
-    /**
-     * Logs whose compaction failed, because of damaged batches or an unexpected error. They are not tried again until
-     * the next start.
-     */
-    private final Set<PartitionLog> uncleanable = ConcurrentHashMap.newKeySet();
-    /** Logs that could not be compacted for lack of space, and when to try them again. */
-    private final Map<PartitionLog, Long> putOffUntilMs = new ConcurrentHashMap<>();
+    /** The logs whose last compaction has failed. */
+    private final Map<PartitionLog, CompactionFailure> failures = new ConcurrentHashMap<>();
+    /** What waits in the logs that were not compacted since they were loaded. */
+    private final Map<PartitionLog, List<WaitingBytes>> samples = new ConcurrentHashMap<>();
 
     /** Statistics of the last compaction of each thread. */
     private final Map<Thread, CompactionStats> lastOfThreads = new ConcurrentHashMap<>();
@@ -112,13 +114,19 @@ public final class Compactor {
     public UncleanableLogs uncleanable(LogDirectory directory) {
         int count = 0;
         long bytes = 0;
-        for (var log : uncleanable) {
-            if (log.directory() == directory && !log.isGone()) {
+        for (var failed : failures.entrySet()) {
+            var log = failed.getKey();
+            if (!failed.getValue().lacksSpace() && log.directory() == directory && !log.isGone()) {
                 count++;
                 bytes += cleanableBytes(log);
             }
         }
         return new UncleanableLogs(count, bytes);
+    }
+
+    /** Empty unless the last compaction of the log has failed. */
+    public Optional<CompactionFailure> failure(PartitionLog log) {
+        return Optional.ofNullable(failures.get(log));
     }
 
     private long cleanableBytes(PartitionLog log) {
@@ -162,6 +170,7 @@ public final class Compactor {
         var context = new CleaningContext(store, owners, settings, throttle, () -> stopping, clock.nowMs(), clock);
         try {
             var report = new Cleaning(plan, context, limits.apply(plan.log())).run();
+            failures.remove(plan.log());
             long elapsedNanos = clock.nanoTime() - startedNanos;
             lastOfThreads.put(
                     Thread.currentThread(),
@@ -201,32 +210,21 @@ public final class Compactor {
     }
 
     private void putOff(PartitionLog log, StorageException cause) {
-        putOffUntilMs.put(log, clock.nowMs() + PUT_OFF_MS);
+        failures.put(log, new CompactionFailure(true, cause.getMessage(), clock.nowMs() + RETRY_WITHOUT_SPACE_MS));
         LOG.warn(
                 "{} cannot be compacted for lack of space; the next attempt is in a minute: {}",
                 log.partition(),
                 cause.getMessage());
     }
 
-    private boolean isPutOff(PartitionLog log) {
-        var untilMs = putOffUntilMs.get(log);
-        if (untilMs == null) {
-            return false;
-        }
-        if (clock.nowMs() < untilMs) {
-            return true;
-        }
-        putOffUntilMs.remove(log);
-        return false;
-    }
-
     private void leaveAlone(PartitionLog log, Throwable cause) {
-        uncleanable.add(log);
+        var message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        failures.put(log, new CompactionFailure(false, message, clock.nowMs() + RETRY_AFTER_ERROR_MS));
         LOG.error(
-                "{} cannot be compacted: {}. It grows until the broker restarts and tries again. Inspect it with "
+                "{} cannot be compacted: {}. It grows, and the next attempt is in an hour. Inspect it with "
                         + "kafka-dump-log --deep-iteration",
                 log,
-                cause.getMessage() == null ? cause : cause.getMessage(),
+                message,
                 cause);
     }
 
@@ -234,47 +232,52 @@ public final class Compactor {
         if (stopping) {
             return Optional.empty();
         }
-        uncleanable.removeIf(PartitionLog::isGone);
-        putOffUntilMs.keySet().removeIf(PartitionLog::isGone);
+        failures.keySet().removeIf(log -> log.isGone() || !log.config().compact());
+        samples.keySet().removeIf(log -> log.isGone() || isCounted(log));
         long nowMs = clock.nowMs();
         lastRunMs = nowMs;
-        CompactionPlan best = null;
+        CompactionNeed best = null;
         double dirtiest = 0;
         long maxDelayMs = 0;
         for (var log : logs.get()) {
-            var plan = isCandidate(log) ? plan(log, nowMs) : null;
-            if (plan == null) {
+            var need = isCandidate(log, nowMs) ? need(log, nowMs) : null;
+            if (need == null) {
                 continue;
             }
-            maxDelayMs = Math.max(maxDelayMs, plan.delayMs());
-            if (plan.cleanableBytes() > 0) {
-                dirtiest = Math.max(dirtiest, plan.dirtyRatio());
+            maxDelayMs = Math.max(maxDelayMs, need.plan().delayMs());
+            if (need.plan().cleanableBytes() > 0) {
+                dirtiest = Math.max(dirtiest, need.plan().dirtyRatio());
             }
-            if (plan.isWorthwhile() && (best == null || plan.dirtyRatio() > best.dirtyRatio())) {
-                best = plan;
+            if (!need.isDue()) {
+                // Retention may have deleted the records that could not be compacted.
+                failures.remove(log);
+            } else if (best == null || need.ratio() > best.ratio()) {
+                best = need;
             }
         }
         maxDirtyRatio = dirtiest;
         if (best == null) {
             return Optional.empty();
         }
-        busy.add(best.log().partition());
-        return Optional.of(new Choice(best, maxDelayMs));
+        busy.add(best.plan().log().partition());
+        return Optional.of(new Choice(best.plan(), maxDelayMs));
     }
 
-    private boolean isCandidate(PartitionLog log) {
+    private boolean isCandidate(PartitionLog log, long nowMs) {
+        var failure = failures.get(log);
         return log.config().compact()
                 && !log.isGone()
                 && !log.isMoving()
                 && log.directory().isOnline()
-                && !isPutOff(log)
-                && !busy.contains(log.partition())
-                && !uncleanable.contains(log);
+                && (failure == null || nowMs >= failure.retryMs())
+                && !busy.contains(log.partition());
     }
 
-    private CompactionPlan plan(PartitionLog log, long nowMs) {
+    private CompactionNeed need(PartitionLog log, long nowMs) {
         try {
-            return CompactionPlan.of(log, nowMs);
+            var plan = CompactionPlan.of(log, nowMs);
+            var limit = limits.apply(log);
+            return CompactionNeed.of(plan, waiting(plan, limit), limit, nowMs);
         } catch (IOException e) {
             LOG.debug("Cannot check whether {} needs a compaction; the next run tries again", log, e);
             return null;
@@ -282,5 +285,20 @@ public final class Compactor {
             leaveAlone(log, e);
             return null;
         }
+    }
+
+    private List<WaitingBytes> waiting(CompactionPlan plan, RemovalLimit limit) throws IOException {
+        var log = plan.log();
+        if (isCounted(log) || plan.cleanBytes() == 0 || !limit.isLevelWith(plan.firstDirtyOffset())) {
+            return log.remains().waiting();
+        }
+        if (!samples.containsKey(log)) {
+            samples.put(log, WaitingSample.of(plan));
+        }
+        return samples.get(log);
+    }
+
+    private static boolean isCounted(PartitionLog log) {
+        return !log.remains().equals(CompactionLeftovers.UNKNOWN);
     }
 }

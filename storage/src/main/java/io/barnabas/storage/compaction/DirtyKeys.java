@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.producer.AbortedTransaction;
-import io.barnabas.storage.segment.BatchScan;
-import io.barnabas.storage.segment.Segment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,18 +22,19 @@ final class DirtyKeys {
     DirtyKeys(CompactionPlan plan, CleaningContext context) {
         this.plan = plan;
         this.context = context;
-        this.map =
-                new OffsetMap(context.settings().maxSlots(), context.settings().maxKeys());
+        this.map = context.settings().newMap();
     }
 
     OffsetMap read() throws IOException, CleaningStoppedException {
         long from = plan.firstDirtyOffset();
         long to = plan.firstUncleanableOffset();
-        transactions.expect(aborted(plan, from, to));
+        map.seenUpTo(from - 1);
         var dirty = CompactionPlan.between(plan.view().segments(), from, to);
         for (int i = 0; i < dirty.size(); i++) {
             long end = i + 1 < dirty.size() ? dirty.get(i + 1).baseOffset() : to;
-            if (!take(dirty.get(i))) {
+            var segment = dirty.get(i);
+            transactions.expect(aborted(plan, Math.max(from, segment.baseOffset()), end));
+            if (!CheckedBatches.read(segment, segment.positionBefore(from), context, this::take)) {
                 return map;
             }
             map.seenUpTo(end - 1);
@@ -56,32 +54,6 @@ final class DirtyKeys {
     }
 
     /** False once the map is full. */
-    private boolean take(Segment segment) throws IOException, CleaningStoppedException {
-        if (segment.sizeBytes() == 0) {
-            return true;
-        }
-        var channel = segment.log().acquire();
-        try {
-            int position = segment.positionBefore(plan.firstDirtyOffset());
-            var scan = new BatchScan(
-                    channel, position, segment.sizeBytes(), context.settings().bufferBytes());
-            while (scan.next()) {
-                context.goOn();
-                context.throttle(scan.batch().sizeBytes());
-                if (!take(scan.batch())) {
-                    return false;
-                }
-            }
-            if (scan.position() != segment.sizeBytes()) {
-                throw new CorruptRecordsException(
-                        "No complete batch at position " + scan.position() + " of " + segment);
-            }
-            return true;
-        } finally {
-            segment.log().release();
-        }
-    }
-
     private boolean take(RecordBatch batch) throws IOException {
         if (batch.isControl()) {
             transactions.isNeedless(batch);

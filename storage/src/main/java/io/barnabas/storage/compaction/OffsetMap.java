@@ -18,6 +18,8 @@ final class OffsetMap {
     private static final int MAX_SLOTS = Integer.MAX_VALUE / LONGS - 8;
     /** The map grows when a larger share of its slots is used, unless it has reached its limit. */
     private static final double COMFORTABLE = 0.7;
+    /** A map that grows holds both tables. The last step is at least so large, which keeps that peak low. */
+    private static final int LAST_STEP = 4;
 
     private final int maxSlots;
     private final long maxKeys;
@@ -49,6 +51,11 @@ final class OffsetMap {
 
     static int slotsIn(long memoryBytes) {
         return (int) Math.min(memoryBytes / SLOT_BYTES, MAX_SLOTS);
+    }
+
+    /** The memory that a map may have in the end, if it must not take more than this while it grows. */
+    static long finalBytes(long peakBytes) {
+        return peakBytes / (LAST_STEP + 1) * LAST_STEP;
     }
 
     /** Number of keys as a share of the slots that the map may have, 0 to 1. */
@@ -115,7 +122,7 @@ final class OffsetMap {
     }
 
     private void grow() {
-        int newCount = (int) Math.min(2L * slotCount, maxSlots);
+        int newCount = 2L * slotCount <= maxSlots / LAST_STEP ? 2 * slotCount : maxSlots;
         var grown = new long[newCount * LONGS];
         for (int at = 0; at < slots.length; at += LONGS) {
             if (slots[at + 2] != 0) {

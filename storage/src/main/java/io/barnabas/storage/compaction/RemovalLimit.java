@@ -1,5 +1,7 @@
 package io.barnabas.storage.compaction;
 
+import io.barnabas.storage.log.WaitingBytes;
+
 /**
  * Which tombstones and transaction markers no replica of a partition needs any more (decisions/0010). It is valid for
  * one leader epoch.
@@ -13,4 +15,16 @@ public record RemovalLimit(long offset, long markerOffset, long markerHorizonMs)
     public static final RemovalLimit UNKNOWN = new RemovalLimit(0, 0, Long.MIN_VALUE);
     /** For the only replica of a partition. */
     public static final RemovalLimit UNLIMITED = new RemovalLimit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Whether the other replicas let these take their next step, once their own time has come. */
+    boolean allows(WaitingBytes waiting) {
+        return waiting.areMarkers()
+                ? waiting.lastOffset() < markerOffset && waiting.horizonMs() <= markerHorizonMs
+                : waiting.lastOffset() < offset;
+    }
+
+    /** Whether all replicas have compacted at least as far as one with this cleaned offset. */
+    boolean isLevelWith(long cleanedOffset) {
+        return offset >= cleanedOffset;
+    }
 }

@@ -1,10 +1,12 @@
 package io.barnabas.storage.compaction;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.storage.index.OffsetIndex;
 import io.barnabas.storage.index.TimeIndex;
+import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.segment.Segment;
 
 /**
@@ -12,14 +14,15 @@ import io.barnabas.storage.segment.Segment;
  * smaller.
  */
 final class SegmentGroups {
+    /** A merged segment is as young as its newest part, so this is how much later its oldest part may expire. */
+    private static final int PERIODS_IN_RETENTION = 4;
+
     private SegmentGroups() {}
 
-    /**
-     * @param maxBytes limit for the data of a group
-     * @param maxIndexBytes limit for each kind of index of a group
-     * @param endOffset offset after the last record of the segments
-     */
-    static List<List<Segment>> of(List<Segment> segments, int maxBytes, int maxIndexBytes, long endOffset) {
+    /** @param endOffset offset after the last record of the segments */
+    static List<List<Segment>> of(List<Segment> segments, LogConfig config, long endOffset) throws IOException {
+        int maxBytes = config.segmentBytes();
+        int maxIndexBytes = config.segmentIndexBytes();
         var groups = new ArrayList<List<Segment>>();
         int from = 0;
         while (from < segments.size()) {
@@ -38,12 +41,22 @@ final class SegmentGroups {
                 if (bytes > maxBytes || indexBytes > maxIndexBytes || timeIndexBytes > maxIndexBytes || !offsetsFit) {
                     break;
                 }
+                if (period(next, config) != period(segments.get(from), config)) {
+                    break;
+                }
                 to++;
             }
             groups.add(segments.subList(from, to));
             from = to;
         }
         return groups;
+    }
+
+    /** The periods are fixed, so that merging again and again cannot keep old records young for ever. */
+    private static long period(Segment segment, LogConfig config) throws IOException {
+        return config.expiresByTime()
+                ? segment.largestTimestampMs() / Math.max(1, config.retentionMs() / PERIODS_IN_RETENTION)
+                : 0;
     }
 
     private static long indexBytes(Segment segment) {

@@ -1,7 +1,7 @@
 package io.barnabas.storage.compaction;
 
 /**
- * The logs of a directory that could not be compacted and are left as they are until the next start.
+ * The logs of a directory that could not be compacted because of damage or an unexpected error.
  *
  * @param bytes size of their dirty segments
  */

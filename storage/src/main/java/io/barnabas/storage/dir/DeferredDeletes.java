@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import io.barnabas.storage.file.StorageException;
 
@@ -48,15 +49,26 @@ public final class DeferredDeletes {
         }
     }
 
+    /** Deletes the waiting files of one partition at once, for a disk that needs the space. */
+    public void runNow(Path partitionDirectory) {
+        takeAllOf(partitionDirectory).forEach(this::deleteOrKeep);
+    }
+
+    private synchronized List<Entry> takeAllOf(Path partitionDirectory) {
+        return Objects.requireNonNullElse(entries.remove(partitionDirectory), List.of());
+    }
+
     /** Deletes everything that is due. If a deletion fails, the log directory goes offline. */
     public void run(long nowMs) {
         var tasks = takeFollowUps(nowMs);
-        for (var entry : takeDue(nowMs)) {
-            if (entry.directory().isOnline() && !delete(entry)) {
-                add(entry);
-            }
-        }
+        takeDue(nowMs).forEach(this::deleteOrKeep);
         tasks.forEach(each -> each.task().run());
+    }
+
+    private void deleteOrKeep(Entry entry) {
+        if (entry.directory().isOnline() && !delete(entry)) {
+            add(entry);
+        }
     }
 
     private synchronized List<FollowUp> takeFollowUps(long nowMs) {

@@ -112,15 +112,15 @@ public final class Reserve {
     }
 
     /**
-     * Whether the broker may write this many bytes of its own and still keep half of the reserve free. Reads the free
-     * space.
+     * How many bytes a compaction may write. It frees space, so it gets a quarter of the reserve even if all records are
+     * refused. Reads the free space.
      */
-    public boolean hasRoomFor(long bytes) {
+    public long roomToCompact() {
         try {
-            return directory.disk().usableBytes(directory.path()) - unwrittenBytes.get() - bytes >= keptBytes() / 2;
+            return directory.disk().usableBytes(directory.path()) - unwrittenBytes.get() - keptBytes() / 4;
         } catch (IOException e) {
             LOG.debug("Cannot read the free space of {}", directory, e);
-            return true;
+            return Long.MAX_VALUE;
         }
     }
 

@@ -60,6 +60,9 @@ public interface Disk {
 
     long lastModifiedMs(Path file) throws IOException;
 
+    /** Sets when a file was last modified. Some network file systems refuse that; the file then stays younger. */
+    void backdate(Path file, long modifiedMs);
+
     /** Empty if the file cannot be examined, or if its file system has no inodes. */
     Optional<FileStamp> stamp(Path file);
 

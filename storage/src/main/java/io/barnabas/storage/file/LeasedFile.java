@@ -243,7 +243,16 @@ public final class LeasedFile implements FileSource {
 
     /** When the file was last modified, by the file system's clock. */
     public long lastModifiedMs() throws IOException {
-        return set.disk().lastModifiedMs(path());
+        synchronized (this) {
+            return set.disk().lastModifiedMs(path());
+        }
+    }
+
+    /** See {@link Disk#backdate}. */
+    public void backdate(long modifiedMs) {
+        synchronized (this) {
+            set.disk().backdate(path(), modifiedMs);
+        }
     }
 
     /** Stops keeping the file open; it closes with its last lease. */

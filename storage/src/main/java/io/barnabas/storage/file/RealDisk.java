@@ -102,6 +102,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public void backdate(Path file, long modifiedMs) {
+        var unused = file.toFile().setLastModified(Math.max(0, modifiedMs));
+    }
+
+    @Override
     public Optional<FileStamp> stamp(Path file) {
         try {
             var found = Files.readAttributes(file, "unix:ino,ctime,size");

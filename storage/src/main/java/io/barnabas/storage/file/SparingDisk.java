@@ -128,6 +128,11 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public void backdate(Path file, long modifiedMs) {
+        disk.backdate(file, modifiedMs);
+    }
+
+    @Override
     public void createDirectories(Path directory) throws IOException {
         disk.createDirectories(directory);
     }

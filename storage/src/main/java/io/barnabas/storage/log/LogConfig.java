@@ -50,6 +50,11 @@ public record LogConfig(
 
     public static final LogConfig DEFAULTS = builder().build();
 
+    /** Whether {@code retention.ms} deletes segments. */
+    public boolean expiresByTime() {
+        return delete && retentionMs >= 0;
+    }
+
     public static Builder builder() {
         return new Builder();
     }

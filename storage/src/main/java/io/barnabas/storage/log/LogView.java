@@ -210,15 +210,16 @@ public final class LogView {
         return low;
     }
 
+    /** The time from which retention counts the age of a segment; −1 for an active one without records. */
+    long largestTimestampMs(int index) throws IOException {
+        return index == segments.length - 1 && activeSizeBytes == 0 ? -1 : segments[index].largestTimestampMs();
+    }
+
     /** The facts about each segment that retention needs, oldest first. */
     List<SegmentFacts> facts() throws IOException {
         var facts = new ArrayList<SegmentFacts>(segments.length);
         for (int i = 0; i < segments.length; i++) {
-            facts.add(new SegmentFacts(
-                    segments[i].baseOffset(),
-                    endOffset(i),
-                    sizeBytes(i),
-                    segments[i].largestTimestampMs(sizeBytes(i))));
+            facts.add(new SegmentFacts(segments[i].baseOffset(), endOffset(i), sizeBytes(i), largestTimestampMs(i)));
         }
         return facts;
     }

@@ -453,8 +453,7 @@ public final class PartitionLog {
 
     /** The largest timestamp of the segment that has an offset, as retention sees it. Thread-safe. */
     public long segmentTimestampMs(long offset) throws StorageException {
-        return fromView(
-                now -> now.segment(now.segmentOf(offset)).largestTimestampMs(now.sizeBytes(now.segmentOf(offset))));
+        return fromView(now -> now.largestTimestampMs(now.segmentOf(offset)));
     }
 
     /** No compaction begins while this is set, so that an upload can read the log as it is. Thread-safe. */
@@ -666,6 +665,11 @@ public final class PartitionLog {
     public boolean replaceSegments(List<Segment> old, Segment cleaned, int truncationsBefore, long nowMs)
             throws StorageException {
         return compacted().replace(old, cleaned, truncationsBefore, nowMs);
+    }
+
+    /** Deletes the files of replaced and deleted segments without waiting for {@code file.delete.delay.ms}. Thread-safe. */
+    public void deleteRetiredFiles() {
+        state.context.deletes().runNow(path());
     }
 
     /** Makes the replacement of segments durable. Thread-safe. */

@@ -514,10 +514,13 @@ public final class Segment {
         maxTimestamp = batches.maxTimestamp(max, max.timestampMs() < 0 ? 0 : positionBefore(max.offset()));
     }
 
-    /** Largest record timestamp, or when the file was last modified if no record has one. Thread-safe. */
-    public long largestTimestampMs(int limit) throws IOException {
+    /**
+     * Largest record timestamp, or when the file was last modified if no record has one. Precondition: the file exists,
+     * which is certain unless the segment is active and empty. Thread-safe.
+     */
+    public long largestTimestampMs() throws IOException {
         long timestamp = maxTimestamp().timestampMs();
-        return timestamp >= 0 || limit == 0 ? timestamp : log().lastModifiedMs();
+        return timestamp >= 0 ? timestamp : log().lastModifiedMs();
     }
 
     /** Creates empty files for a segment whose base offset must survive a restart although it has no records yet. */

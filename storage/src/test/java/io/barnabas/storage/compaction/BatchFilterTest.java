@@ -23,6 +23,12 @@ class BatchFilterTest {
         return new RecordBatch().wrap(filter.filter(batch), 0).count();
     }
 
+    @Test
+    void aDeleteHorizonThatHasOverflowedIsSetAgain() throws IOException {
+        var tombstone = new RecordBatchBuilder().deleteHorizon(-5).append(0, KEY, null);
+        assertEquals(1, recordsAfter(new RecordBatch().wrap(tombstone.build(), 0), 300_000));
+    }
+
     /** A compressed batch may contain more than the whole heap. */
     @Test
     void aBatchThatDoesNotFitIntoTheMemoryStaysAsItIs() throws IOException {

@@ -147,6 +147,24 @@ class CompactorTest {
         assertEquals(RECORDS, StoredLogs.batches(log, 0, 10_000).size());
     }
 
+    /** After the first pass, half of the log counts as clean, or more. */
+    @Test
+    void aCompactionGoesOnWhenItsKeysDidNotFitIntoTheMap() throws IOException {
+        var large =
+                config.with().segmentBytes(1 << 20).minCleanableDirtyRatio(0.5).build();
+        store = StoredLogs.open(new RealDisk(), large, directory);
+        var log = store.create(StoredLogs.partition(0), large);
+        for (int i = 0; i < 100; i++) {
+            append(log, Batches.of(record(NOW, "key" + i % 90, "value")), new AtomicLong(NOW));
+        }
+        log.skipTo(100, NOW);
+        var small = new CompactionSettings(1, 20 * OffsetMap.SLOT_BYTES, 0.9, 1 << 16, Double.MAX_VALUE, 1);
+        var compactor = new Compactor(store, () -> List.of(log), (owned, task) -> task.run(), small, () -> NOW);
+        while (compactor.compactDirtiest()) {}
+        assertEquals(100, log.cleanedOffset());
+        assertEquals(90, StoredLogs.batches(log, 0, 100_000).size());
+    }
+
     @Test
     void statisticsAreThoseOfTheLastCompaction() throws IOException {
         var log = log(0);
@@ -241,16 +259,16 @@ class CompactorTest {
         assertTrue(failed > 5, failed + " writes found no space");
     }
 
-    /** Compaction may use the reserve, because it frees space. It must not use more than half of it. */
+    /** Compaction may use the reserve, because it frees space. It must leave a quarter of it. */
     @Test
-    void compactionUsesHalfOfTheReserve() throws IOException {
+    void compactionLeavesAQuarterOfTheReserve() throws IOException {
         var disk = new SimulatedDisk();
         var settings = StoredLogs.builder(config, Path.of("/data"))
                 .minFreeBytes(1_000_000)
                 .build();
         store = LogStore.open(settings, disk, () -> NOW);
         log(0);
-        disk.usableBytes(500_100);
+        disk.usableBytes(249_999);
         store.checkSpace();
         var nowMs = new AtomicLong(NOW);
         var compactor = new Compactor(

@@ -114,7 +114,11 @@ class RemovalAgreementTest {
         long tombstone = append(Batches.of(record("key", null)));
         passDays(MANY_DAYS, leader);
         assertEquals(
-                new CompactionLeftovers(leader.log().cleanedOffset(), 1, tombstone),
+                new CompactionLeftovers(
+                        leader.log().cleanedOffset(),
+                        1,
+                        tombstone,
+                        leader.log().remains().waiting()),
                 leader.log().remains());
         assertThatANewReplicaAgrees();
         assertThatAllIsRemovedWhenBothCompact();

@@ -28,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 /** One replica of a compacted partition, on a broker and disk of its own. */
 final class SimulatedReplica {
     private static final Path[] LOG_DIRECTORIES = {Path.of("/first"), Path.of("/second")};
+    private static final long PLENTY_BYTES = 1L << 40;
     private static final int ANY_LEADER_EPOCH = Integer.MAX_VALUE;
     private static final CompactionSettings FOR_ALL_KEYS =
             new CompactionSettings(1, 1 << 16, 0.9, 1 << 16, Double.MAX_VALUE, 1_000);
@@ -147,19 +148,28 @@ final class SimulatedReplica {
     }
 
     void compact() {
+        if (random.nextInt(4) == 0) {
+            // There is room for what stays of some segments only.
+            disk.usableBytes(PLENTY_BYTES);
+            long reservedBytes = PLENTY_BYTES - log.directory().reserve().roomToCompact();
+            disk.usableBytes(reservedBytes + random.nextInt(config.segmentBytes()));
+        }
         compact(randomCompactionSettings());
+        disk.usableBytes(PLENTY_BYTES);
     }
 
-    void compactAll() {
-        compact(FOR_ALL_KEYS);
+    /** Returns false if the log needs no compaction. */
+    boolean compactAll() {
+        return compact(FOR_ALL_KEYS);
     }
 
-    private void compact(CompactionSettings settings) {
+    private boolean compact(CompactionSettings settings) {
         var compactor = new Compactor(
                 store, () -> List.of(log), (owned, task) -> task.run(), any -> limit, settings, clock::get);
-        compactor.compactDirtiest();
+        boolean compacted = compactor.compactDirtiest();
         store.deleteDue();
         assertEquals(0, compactor.uncleanable(log.directory()).count(), "logs that " + name + " cannot compact");
+        return compacted;
     }
 
     /** Often the key map is too small for all keys, so that one compaction cleans only the beginning of the log. */

@@ -74,6 +74,7 @@ public final class SimulatedDisk implements Disk {
     private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
     private volatile boolean crashed;
     private volatile long usableBytes = Long.MAX_VALUE;
+    private volatile long capacityBytes = Long.MAX_VALUE;
     private volatile long totalBytes = 1L << 40;
 
     public SimulatedDisk() {
@@ -258,8 +259,13 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public long lastModifiedMs(Path file) {
-        return 0;
+    public synchronized long lastModifiedMs(Path file) {
+        return node(file) instanceof FileNode found ? found.file().modifiedMs : 0;
+    }
+
+    @Override
+    public synchronized void backdate(Path file, long modifiedMs) {
+        ((FileNode) node(file)).file().modifiedMs = modifiedMs;
     }
 
     @Override
@@ -352,7 +358,26 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public long usableBytes(Path path) {
-        return usableBytes;
+        return capacityBytes == Long.MAX_VALUE
+                ? usableBytes
+                : Math.max(0, Math.min(usableBytes, capacityBytes - usedBytes()));
+    }
+
+    /** From now on, the free space shrinks and grows with the files. No write fails because of it. */
+    public void capacityBytes(long bytes) {
+        capacityBytes = bytes;
+    }
+
+    public synchronized long usedBytes() {
+        return usedBytes(root);
+    }
+
+    private static long usedBytes(Node node) {
+        return node instanceof DirectoryNode directory
+                ? directory.entries.values().stream()
+                        .mapToLong(SimulatedDisk::usedBytes)
+                        .sum()
+                : ((FileNode) node).file().size();
     }
 
     @Override

@@ -20,6 +20,9 @@ final class SimulatedFile {
     private byte[] durable = new byte[0];
     private final List<Change> unsynced = new ArrayList<>();
 
+    /** 0 unless it was set, because the disk has no clock. */
+    volatile long modifiedMs;
+
     SimulatedFile() {}
 
     private SimulatedFile(byte[] content) {

@@ -42,7 +42,8 @@ public final class Batches {
     }
 
     public static SimpleRecord record(long timestampMs, String key, String value) {
-        return new SimpleRecord(timestampMs, key == null ? null : key.getBytes(), value.getBytes());
+        return new SimpleRecord(
+                timestampMs, key == null ? null : key.getBytes(), value == null ? null : value.getBytes());
     }
 
     public static ByteBuffer random(Random random, int records, int valueBytes, long timestampMs) {

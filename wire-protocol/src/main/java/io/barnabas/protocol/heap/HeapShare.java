@@ -55,6 +55,8 @@ public enum HeapShare {
     MBEANS(1, 6.35),
     /** Parsed requests, and the responses that are built for them while they wait. Borrows last. */
     REQUESTS(9, 27),
+    /** The key maps of all compactions, at their peak. Borrows together with the requests. */
+    COMPACTION_KEYS(0.6, 12.6),
 
     // The last number is the smallest size in MiB.
     REQUEST(Use.LIMIT, 3.125, 4),
@@ -169,10 +171,11 @@ public enum HeapShare {
         }
         double unused = leftByMetadata - stateBytes / onePercent;
         double sharedLoan = AUTHORIZER.loanPercent + MBEANS.loanPercent;
+        double lastLoan = REQUESTS.loanPercent + COMPACTION_KEYS.loanPercent;
         double partOfLoan =
                 switch (this) {
                     case CONNECTIONS -> unused / loanPercent;
-                    case REQUESTS -> (unused - CONNECTIONS.loanPercent - sharedLoan) / loanPercent;
+                    case REQUESTS, COMPACTION_KEYS -> (unused - CONNECTIONS.loanPercent - sharedLoan) / lastLoan;
                     default -> (unused - CONNECTIONS.loanPercent) / sharedLoan;
                 };
         return (long) (onePercent * (percent + loanPercent * Math.max(0, Math.min(1, partOfLoan))));

@@ -1,0 +1,67 @@
+package io.barnabas.storage.compaction;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.segment.Segment;
+
+/** Writes the batches that a compaction keeps to a new segment, as long as the disk has room. Not thread-safe. */
+final class CleanedSegmentWriter {
+    private static final int MAX_TIMESTAMP_AT = 35;
+
+    private final Segment cleaned;
+    private final LogDirectory directory;
+    private final int indexIntervalBytes;
+    private final ByteBuffer out;
+
+    /** @param out a buffer that nobody else uses meanwhile */
+    CleanedSegmentWriter(Segment cleaned, CompactionPlan plan, ByteBuffer out) {
+        this.cleaned = cleaned;
+        this.directory = plan.log().directory();
+        this.indexIntervalBytes = plan.config().indexIntervalBytes();
+        this.out = out.clear();
+    }
+
+    void append(ByteBuffer kept, long lastOffset) throws IOException {
+        int sizeBytes = kept.remaining();
+        int position = Math.addExact(cleaned.sizeBytes(), out.position());
+        long maxTimestampMs = kept.getLong(kept.position() + MAX_TIMESTAMP_AT);
+        cleaned.note(position, sizeBytes, lastOffset, maxTimestampMs, indexIntervalBytes);
+        if (sizeBytes > out.remaining()) {
+            writeOut();
+        }
+        if (sizeBytes > out.capacity()) {
+            write(kept);
+        } else {
+            out.put(kept);
+        }
+    }
+
+    /** Makes the segment complete and durable. */
+    void finish(AgeKeeper age) throws IOException {
+        writeOut();
+        if (cleaned.sizeBytes() == 0) {
+            cleaned.createFiles();
+        }
+        cleaned.seal();
+        age.dateFileOf(cleaned);
+        cleaned.force(true);
+    }
+
+    private void writeOut() throws IOException {
+        if (out.position() > 0) {
+            write(out.flip());
+            out.clear();
+        }
+    }
+
+    private void write(ByteBuffer batches) throws IOException {
+        if (batches.remaining() > directory.reserve().roomToCompact()) {
+            throw new StorageException(
+                    "The disk of log directory " + directory + " became full during the compaction", null);
+        }
+        cleaned.write(new ByteBuffer[] {batches}, 1, batches.remaining());
+    }
+}
