@@ -81,6 +81,15 @@ groups:
           description: "Free some space before the broker rejects records."
           runbook: docs/guides/troubleshooting.md#a-disk-fills
 
+      - alert: LogIsStalled
+        expr: count by (job, topic, work, cause) (barnabas_log_stalled_seconds)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.work }} of {{ $labels.topic }} is stuck: {{ $labels.cause }}"
+          description: "The topic keeps growing. `barnabas doctor` names the partitions and the remedy."
+          runbook: docs/reference/storage.md#stalled-logs
+
       - alert: UnderReplicatedPartitions
         expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 10m

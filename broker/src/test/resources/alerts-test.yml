@@ -83,6 +83,22 @@ tests:
               description: Free some space before the broker rejects records.
               runbook: docs/guides/troubleshooting.md#a-disk-fills
 
+  - name: two replicas of a log are stalled
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_log_stalled_seconds{job="barnabas",instance="a",topic="t",partition="0",work="retention",cause="error"}', values: "0+60x30"}
+      - {series: 'barnabas_log_stalled_seconds{job="barnabas",instance="b",topic="t",partition="0",work="retention",cause="error"}', values: "0+60x30"}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: LogIsStalled}
+      - eval_time: 20m
+        alertname: LogIsStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, job: barnabas, topic: t, work: retention, cause: error}
+            exp_annotations:
+              summary: "The retention of t is stuck: error"
+              description: "The topic keeps growing. `barnabas doctor` names the partitions and the remedy."
+              runbook: docs/reference/storage.md#stalled-logs
+
   - name: a certificate has seven days and three hours left, and its successor is broken
     interval: 5m
     input_series:

@@ -1,5 +1,8 @@
 package io.barnabas.broker;
 
+import io.barnabas.storage.compaction.CompactionObstacles;
+import io.barnabas.broker.partition.StalledLogs;
+import io.barnabas.broker.admin.StallReports;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -65,6 +68,8 @@ final class ReplicasPart implements BrokerPart {
     /** Null if the cleaner is switched off. */
     private final Compaction compaction;
 
+    private final StalledLogs stalled;
+
     /** Starts the threads for the replicas, and adds to {@code started} what must be closed. */
     ReplicasPart(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
         this.context = context;
@@ -105,7 +110,8 @@ final class ReplicasPart implements BrokerPart {
                 ? started.add(new Compaction(logs, partitions, context.nodeConfig()))
                 : null;
         coldReads = ColdReads.of(logs.directories(), environment::diskThreads, environment.clock());
-        started.add(new Maintenance(logs, partitions, maintenancePeriods(), timer, environment.threads()));
+        stalled = new StalledLogs(new CompactionObstacles(compaction == null ? null : compaction.compactor()));
+        started.add(new Maintenance(logs, partitions, stalled, maintenancePeriods(), timer, environment.threads()));
     }
 
     Partitions partitions() {
@@ -209,6 +215,7 @@ final class ReplicasPart implements BrokerPart {
                         assignments::unconfirmedCount));
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction, flushes);
+        StallReports.register(context.telemetry(), stalled, logs.clock());
         PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));
     }
 

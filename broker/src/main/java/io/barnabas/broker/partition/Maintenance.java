@@ -1,5 +1,6 @@
 package io.barnabas.broker.partition;
 
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.PartitionLog;
@@ -10,12 +11,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread {@code maintenance}. It flushes rolled segments and logs that are due by {@code flush.ms}, writes
- * checkpoints, applies retention, checks the free disk space, and expires idle producers. It only reads the views of
+ * checkpoints, applies retention, checks the free disk space, looks for stalled logs, and expires idle producers. It only reads the views of
  * the logs; the partition's worker makes the changes.
  */
 public final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final long CHECK_MS = 1_000;
+    private static final long MAX_STALL_CHECK_MS = 300_000;
 
     private final LogStore logs;
     private final Partitions partitions;
@@ -26,7 +28,7 @@ public final class Maintenance implements AutoCloseable {
 
     private boolean closed;
 
-    public Maintenance(LogStore logs, Partitions partitions, Periods periods, Timer timer, Threads threads) {
+    public Maintenance(LogStore logs, Partitions partitions, StalledLogs stalled, Periods periods, Timer timer, Threads threads) {
         this.logs = logs;
         this.partitions = partitions;
         this.timer = timer;
@@ -48,6 +50,10 @@ public final class Maintenance implements AutoCloseable {
                 logs::checkpointDeletions);
         every(periods.checkpointMs(), periods.checkpointMs(), logs::checkpoint);
         every(periods.initialDelayMs(), periods.retentionCheckMs(), this::applyRetention);
+        every(
+                periods.initialDelayMs(),
+                Math.min(periods.retentionCheckMs(), MAX_STALL_CHECK_MS),
+                () -> stalled.check(partitions.all(), logs.clock().nowMs()));
         every(periods.producerExpiryCheckMs(), periods.producerExpiryCheckMs(), this::expireProducers);
     }
 
@@ -132,7 +138,8 @@ public final class Maintenance implements AutoCloseable {
                 // A tiered log forces files first.
                 worker.execute(partition.tier() == null ? deletion : () -> worker.runLast(deletion));
             }
-        } catch (StorageException e) {
+        } catch (StorageException | CorruptRecordsException e) {
+            // One damaged log must not keep retention from the logs after it. The check for stalls warns of it.
             LOG.debug("Retention of {} was not checked: {}", partition, e.getMessage());
         }
     }

@@ -1,5 +1,7 @@
 package io.barnabas.storage.compaction;
 
+import java.util.function.LongPredicate;
+import io.barnabas.storage.log.Obstacle;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,6 +39,15 @@ record CompactionPlan(
 
     /** Makes the plan for a log. Thread-safe. */
     static CompactionPlan of(PartitionLog log, long nowMs) throws IOException {
+        return of(log, nowMs, true);
+    }
+
+    /** What the topic's configuration asks for, if no {@link Obstacle} were in the way. It must not be run. */
+    static CompactionPlan unhindered(PartitionLog log, long nowMs) throws IOException {
+        return of(log, nowMs, false);
+    }
+
+    private static CompactionPlan of(PartitionLog log, long nowMs, boolean hindered) throws IOException {
         int truncations = log.truncations();
         long cleaned = log.cleanedOffset();
         var view = log.view();
@@ -45,9 +56,11 @@ record CompactionPlan(
         long dirty =
                 cleaned < view.localStartOffset() || cleaned > view.logEndOffset() ? view.localStartOffset() : cleaned;
         long activeBase = segments.get(segments.size() - 1).baseOffset();
-        long limit = Math.min(Math.min(view.lastStableOffset(), activeBase), log.compactableEnd());
+        long limit = hindered ? Math.min(Math.min(view.lastStableOffset(), activeBase), log.compactableEnd()) : activeBase;
         if (config.minCompactionLagMs() > 0) {
-            limit = Math.min(limit, firstTooYoung(segments, dirty, activeBase, nowMs - config.minCompactionLagMs()));
+            LongPredicate isYoung = timeMs ->
+                    timeMs > nowMs - config.minCompactionLagMs() && (hindered || !Obstacle.isInFuture(timeMs, nowMs));
+            limit = Math.min(limit, firstTooYoung(segments, dirty, activeBase, isYoung));
         }
         long uncleanable = uncleanableBase(segments, Math.max(dirty, limit), activeBase);
         return new CompactionPlan(
@@ -69,10 +82,10 @@ record CompactionPlan(
         return rolled.isEmpty() ? activeBase : rolled.get(0).baseOffset();
     }
 
-    private static long firstTooYoung(List<Segment> segments, long dirty, long activeBase, long bornBeforeMs)
+    private static long firstTooYoung(List<Segment> segments, long dirty, long activeBase, LongPredicate isYoung)
             throws IOException {
         for (var segment : between(segments, dirty, activeBase)) {
-            if (segment.largestTimestampMs() > bornBeforeMs) {
+            if (isYoung.test(segment.largestTimestampMs())) {
                 return segment.baseOffset();
             }
         }

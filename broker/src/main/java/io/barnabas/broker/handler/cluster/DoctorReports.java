@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.cluster;
 
+import io.barnabas.protocol.message.NodeReportResponse.StalledLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,10 @@ public record DoctorReports(
                         .toList());
         var leftOut = context.<List<String>>snapshotOf("left out", health::topicsWithoutBackup).stream()
                 .filter(topic -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
-        return new NodeReportResponse().health(health.topicsWithoutBackup(leftOut.toList()));
+        var stalled = context.<List<StalledLog>>snapshotOf("stalled", health::stalledLogs).stream()
+                .filter(log -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, log.topicName()));
+        return new NodeReportResponse()
+                .health(health.topicsWithoutBackup(leftOut.toList()).stalledLogs(stalled.toList()));
     }
 
     CompletionStage<NodeReportResponse> offsetTimes(RequestContext context, List<OffsetTimeQuery> queries) {

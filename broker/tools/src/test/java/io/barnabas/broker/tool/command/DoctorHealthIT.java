@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.command;
 
+import io.barnabas.broker.testing.AdminPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,24 @@ class DoctorHealthIT extends OnExaminedBroker {
         }
         assertEquals(
                 10, done("consume orders --from beginning --max 10").lines().count());
+    }
+
+    @Test
+    void aRecordFromTheFutureIsTrimmedSoThatRetentionGoesOn() throws Exception {
+        try (var pages = new AdminPages()) {
+            start(Map.of(
+                    "log.initial.task.delay.ms", "0",
+                    "log.retention.check.interval.ms", "50",
+                    "admin.listeners", AdminPages.ANY_PORT));
+            done("topic create orders --config message.timestamp.after.max.ms=" + Long.MAX_VALUE);
+            write(Duration.ofDays(-400));
+            done("config set topic orders retention.ms=1");
+            var finding = doctor.awaitFinding(FindingKind.LOG_STALLED, "retention of orders-0", "in the future");
+            var metrics = pages.get("/metrics").body();
+            assertTrue(metrics.contains("partition=\"0\",work=\"retention\",cause=\"future-timestamp\""), metrics);
+            doctor.apply(finding, "--yes");
+            doctor.awaitQuiet();
+        }
     }
 
     /** A test may not mount a file system, so only the sizes of the partitions are real. */
