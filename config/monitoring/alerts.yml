@@ -87,7 +87,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.work }} of {{ $labels.topic }} is stuck: {{ $labels.cause }}"
-          description: "The topic keeps growing. `barnabas doctor` names the partitions and the remedy."
+          description: "`barnabas doctor` names the partitions and the remedy."
           runbook: docs/reference/storage.md#stalled-logs
 
       - alert: UnderReplicatedPartitions

@@ -96,7 +96,7 @@ tests:
           - exp_labels: {severity: warning, job: barnabas, topic: t, work: retention, cause: error}
             exp_annotations:
               summary: "The retention of t is stuck: error"
-              description: "The topic keeps growing. `barnabas doctor` names the partitions and the remedy."
+              description: "`barnabas doctor` names the partitions and the remedy."
               runbook: docs/reference/storage.md#stalled-logs
 
   - name: a certificate has seven days and three hours left, and its successor is broken

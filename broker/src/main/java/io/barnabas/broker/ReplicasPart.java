@@ -1,8 +1,5 @@
 package io.barnabas.broker;
 
-import io.barnabas.storage.compaction.CompactionObstacles;
-import io.barnabas.broker.partition.StalledLogs;
-import io.barnabas.broker.admin.StallReports;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,6 +9,7 @@ import io.barnabas.broker.admin.ExporterFamilies;
 import io.barnabas.broker.admin.LogMetrics;
 import io.barnabas.broker.admin.ReplicaMoveSeries;
 import io.barnabas.broker.admin.ReplicationMetrics;
+import io.barnabas.broker.admin.StallReports;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
@@ -35,6 +33,7 @@ import io.barnabas.broker.handler.data.ProduceHandler;
 import io.barnabas.broker.partition.Maintenance;
 import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.partition.StalledLogs;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.IntendedLeader;
 import io.barnabas.broker.replication.ParallelFetchers;
@@ -46,6 +45,7 @@ import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.telemetry.TimeHistogram;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.storage.compaction.CompactionObstacles;
 import io.barnabas.storage.store.LogStore;
 
 /** The part of a broker that keeps its replicas: it writes, reads, copies, moves and cleans their logs. */

@@ -25,9 +25,10 @@ public final class StallReports {
     public static void register(Telemetry telemetry, StalledLogs stalled, Clock clock) {
         var reports = new StallReports(stalled, clock);
         telemetry.gauge(
-                "barnabas_stalled_logs",
-                "Logs whose retention or compaction is stuck",
-                () -> stalled.all().stream().map(stall -> stall.partition()).distinct().count());
+                "barnabas_stalled_logs", "Logs whose retention or compaction is stuck", () -> stalled.all().stream()
+                        .map(stall -> stall.partition())
+                        .distinct()
+                        .count());
         telemetry.source(reports::series);
         telemetry.healthSource(reports::addTo);
     }
@@ -41,7 +42,12 @@ public final class StallReports {
                 "work",
                 "cause");
         for (var log : named()) {
-            seconds.add(log.stalledMs() / 1000.0, log.topicName(), String.valueOf(log.partition()), log.work(), log.cause());
+            seconds.add(
+                    log.stalledMs() / 1000.0,
+                    log.topicName(),
+                    String.valueOf(log.partition()),
+                    log.work(),
+                    log.cause());
         }
         return List.of(seconds);
     }

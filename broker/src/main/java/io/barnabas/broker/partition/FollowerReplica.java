@@ -1,12 +1,17 @@
 package io.barnabas.broker.partition;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.stall.StallCause;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
+import io.barnabas.storage.log.Obstacle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +28,7 @@ public final class FollowerReplica {
     // From the last response in this leader epoch.
     private long leaderHighWatermark;
     private long leaderLogStartOffset;
+    private volatile Obstacle refusedCut;
 
     FollowerReplica(Partition partition, PendingAppends unwritten) {
         this.partition = partition;
@@ -107,6 +113,12 @@ public final class FollowerReplica {
     void forgetLeaderOffsets() {
         leaderHighWatermark = 0;
         leaderLogStartOffset = 0;
+        refusedCut = null;
+    }
+
+    /** Why the last truncation in this leader epoch was refused; empty if it was not. Any thread. */
+    Optional<Obstacle> refusedCut() {
+        return Optional.ofNullable(refusedCut);
     }
 
     /**
@@ -133,11 +145,7 @@ public final class FollowerReplica {
         return partition.clock().nowMs();
     }
 
-    private interface Cut {
-        void make() throws StorageException;
-    }
-
-    private void cut(long fromOffset, long leaderStartOffset, Cut cut, Consumer<String> done) {
+    private void cut(long fromOffset, long leaderStartOffset, AbandonedRecords.Cut cut, Consumer<String> done) {
         partition.worker().assertOwner();
         partition.worker().runLast(() -> {
             String refusal = "an unexpected failure";
@@ -145,12 +153,14 @@ public final class FollowerReplica {
                 // This broker may have become the leader at the end of the same drain.
                 var leadership = partition.leadership();
                 if (!leadership.local()) {
-                    TruncationGuard.keep(partition.log(), leadership, fromOffset, leaderStartOffset);
-                    cut.make();
+                    TruncationGuard.keep(partition.log(), leadership, fromOffset, leaderStartOffset, cut);
                 }
                 refusal = null;
-            } catch (StorageException e) {
+                refusedCut = null;
+            } catch (IOException e) {
                 refusal = e.getMessage();
+                // Any other failure takes the log directory offline, or is over at once.
+                refusedCut = new Obstacle(StallCause.NO_SPACE, fromOffset, refusal + ".");
             } finally {
                 partition.waiters().changed();
                 done.accept(refusal);

@@ -4,7 +4,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.log.Obstacle;
 
 /**
- * A log whose retention or compaction does not get on.
+ * A log whose retention, compaction or truncation does not get on.
  *
  * @param sinceMs when this broker first found the obstacle
  */
@@ -12,7 +12,9 @@ public record LogStall(TopicPartition partition, Work work, Obstacle obstacle, l
     /** The work that is stuck. */
     public enum Work {
         RETENTION("retention"),
-        COMPACTION("compaction");
+        COMPACTION("compaction"),
+        /** A follower must remove records that its leader lacks, before it can copy again. */
+        TRUNCATION("truncation");
 
         private final String id;
 

@@ -1,7 +1,7 @@
 package io.barnabas.broker.partition;
 
-import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Threads;
@@ -28,7 +28,8 @@ public final class Maintenance implements AutoCloseable {
 
     private boolean closed;
 
-    public Maintenance(LogStore logs, Partitions partitions, StalledLogs stalled, Periods periods, Timer timer, Threads threads) {
+    public Maintenance(
+            LogStore logs, Partitions partitions, StalledLogs stalled, Periods periods, Timer timer, Threads threads) {
         this.logs = logs;
         this.partitions = partitions;
         this.timer = timer;

@@ -33,6 +33,9 @@ final class StallSearch {
             if (!partition.isOffline() && !partition.log().isGone()) {
                 search.check(partition, LogStall.Work.RETENTION, () -> search.retention(partition));
                 search.check(partition, LogStall.Work.COMPACTION, () -> compaction.find(partition.log(), nowMs));
+                search.check(partition, LogStall.Work.TRUNCATION, () -> partition
+                        .following()
+                        .refusedCut());
             }
         }
         return search.found;
@@ -71,7 +74,9 @@ final class StallSearch {
         var pointer = replica.pointer();
         var settings = replica.settings();
         long firstEnd = view.segmentEndOffset(0);
-        if (!settings.copyDisabled() && pointer.endOffset() < firstEnd && replica.localRetentionEnd(nowMs) >= firstEnd) {
+        if (!settings.copyDisabled()
+                && pointer.endOffset() < firstEnd
+                && replica.localRetentionEnd(nowMs) >= firstEnd) {
             return Optional.of(Obstacle.notUploaded(pointer.endOffset()));
         }
         boolean hasLocalRetention = !config.compact() && !settings.backupOnly() && !settings.copyDisabled();

@@ -76,22 +76,24 @@ public final class StalledLogs {
         var obstacle = seen.obstacle();
         if (before == null
                 || before.stall.obstacle().cause() != obstacle.cause()
-                || (obstacle.cause().isNormalForAWhile() && before.stall.obstacle().offset() != obstacle.offset())) {
+                || (obstacle.cause().isNormalForAWhile()
+                        && before.stall.obstacle().offset() != obstacle.offset())) {
             return new Watched(seen, NEVER);
         }
-        return new Watched(new LogStall(seen.partition(), seen.work(), obstacle, before.stall.sinceMs()), before.warnedMs);
+        return new Watched(
+                new LogStall(seen.partition(), seen.work(), obstacle, before.stall.sinceMs()), before.warnedMs);
     }
 
     private static void warnOf(List<LogStall> stalls) {
         for (var stall : stalls.subList(0, Math.min(MAX_WARNINGS, stalls.size()))) {
             LOG.warn(
-                    "The {} of {} is stuck, so the log keeps growing. {} \"barnabas doctor\" has the remedy",
+                    "The {} of {} is stuck. {} \"barnabas doctor\" has the remedy",
                     stall.work().id(),
                     stall.partition(),
                     stall.obstacle().sentence());
         }
         if (stalls.size() > MAX_WARNINGS) {
-            LOG.warn("Retention or compaction is stuck in {} more logs", stalls.size() - MAX_WARNINGS);
+            LOG.warn("{} more logs are stuck", stalls.size() - MAX_WARNINGS);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.partition;
 
+import java.io.IOException;
+
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.PartitionLog;
@@ -9,13 +11,14 @@ public final class TruncationGuard {
     private TruncationGuard() {}
 
     /**
-     * Copies the records from an offset on, if they may have been committed. For the log's worker.
+     * Makes a truncation, and keeps the records from an offset on if they may have been committed. For the log's worker.
      *
      * @param leaderStartOffset the records below it were deleted on purpose
-     * @throws StorageException if there is no complete copy; the log must then keep its records
+     * @throws StorageException if they cannot be kept; the log then keeps them
      */
-    public static void keep(PartitionLog log, Leadership leadership, long fromOffset, long leaderStartOffset)
-            throws StorageException {
+    public static void keep(
+            PartitionLog log, Leadership leadership, long fromOffset, long leaderStartOffset, AbandonedRecords.Cut cut)
+            throws IOException {
         int lastEpoch = log.latestEpoch().orElse(leadership.epoch());
         // The epochs of a copy lie far below those of its leaders.
         int elections = leadership.epoch() - Math.max(leadership.firstEpoch(), lastEpoch);
@@ -25,9 +28,11 @@ public final class TruncationGuard {
         boolean mayBeGivenUp = elections > 1 && lastEpoch >= leadership.firstEpoch();
         boolean mayBeCommitted = firstNeeded < log.view().highWatermark() || mayBeGivenUp;
         if (elections >= AbandonedRecords.EPOCH_GAP) {
-            AbandonedRecords.keep(log, fromOffset);
+            AbandonedRecords.keep(log, fromOffset, cut);
         } else if (mayBeCommitted && leadership.mode() != WriteMode.MIRRORED) {
-            AbandonedRecords.keep(log, firstNeeded);
+            AbandonedRecords.keep(log, firstNeeded, cut);
+        } else {
+            cut.make();
         }
     }
 }

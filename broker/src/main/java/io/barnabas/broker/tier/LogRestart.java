@@ -120,8 +120,7 @@ final class LogRestart {
                         replica.partition(),
                         view.logEndOffset(),
                         pointer.endOffset());
-        TruncationGuard.keep(replica.log(), leadership, pointer.endOffset(), pointer.startOffset());
-        emptying.make();
+        TruncationGuard.keep(replica.log(), leadership, pointer.endOffset(), pointer.startOffset(), emptying::make);
     }
 
     private CompletableFuture<Void> downloadFrom(long offset, boolean isFirst) {

@@ -1,12 +1,12 @@
 package io.barnabas.storage.compaction;
 
-import java.util.function.LongPredicate;
-import io.barnabas.storage.log.Obstacle;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.Obstacle;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.segment.Segment;
 
@@ -56,7 +56,8 @@ record CompactionPlan(
         long dirty =
                 cleaned < view.localStartOffset() || cleaned > view.logEndOffset() ? view.localStartOffset() : cleaned;
         long activeBase = segments.get(segments.size() - 1).baseOffset();
-        long limit = hindered ? Math.min(Math.min(view.lastStableOffset(), activeBase), log.compactableEnd()) : activeBase;
+        long limit =
+                hindered ? Math.min(Math.min(view.lastStableOffset(), activeBase), log.compactableEnd()) : activeBase;
         if (config.minCompactionLagMs() > 0) {
             LongPredicate isYoung = timeMs ->
                     timeMs > nowMs - config.minCompactionLagMs() && (hindered || !Obstacle.isInFuture(timeMs, nowMs));

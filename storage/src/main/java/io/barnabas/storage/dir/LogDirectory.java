@@ -159,6 +159,11 @@ public final class LogDirectory {
         return reserve;
     }
 
+    /** Which names of partitions the disk can hold. */
+    public PartitionNames names() {
+        return new PartitionNames(this);
+    }
+
     /** The names of the partitions here. */
     public DirectoryEntries entries() {
         return entries;

@@ -3,6 +3,7 @@ package io.barnabas.storage.dir;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 
 import io.barnabas.storage.file.ForceFailedException;
 import org.slf4j.Logger;
@@ -116,8 +117,18 @@ public final class Reserve {
      * refused. Reads the free space.
      */
     public long roomToCompact() {
+        return roomAbove(keptBytes -> keptBytes / 4);
+    }
+
+    /** How many bytes the broker may write without refusing more records than it does now. Reads the free space. */
+    public long roomToCopy() {
+        return roomAbove(keptBytes -> limitBytes(refusesClients() ? keptBytes / 2 : keptBytes, false));
+    }
+
+    private long roomAbove(LongUnaryOperator partOfReserve) {
         try {
-            return directory.disk().usableBytes(directory.path()) - unwrittenBytes.get() - keptBytes() / 4;
+            long freeBytes = directory.disk().usableBytes(directory.path()) - unwrittenBytes.get();
+            return freeBytes - partOfReserve.applyAsLong(keptBytes());
         } catch (IOException e) {
             LOG.debug("Cannot read the free space of {}", directory, e);
             return Long.MAX_VALUE;

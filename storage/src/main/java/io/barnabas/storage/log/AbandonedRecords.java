@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of records that a follower must truncate although they may have been acknowledged. That follows an unclean
+ * Keeps the records that a follower must truncate although they may have been acknowledged. That follows an unclean
  * election, or metadata from a backup, which may elect a replica that was in sync only at the time of the backup.
  */
 public final class AbandonedRecords {
@@ -30,23 +30,36 @@ public final class AbandonedRecords {
 
     private AbandonedRecords() {}
 
+    /** A truncation of the log, at or below the first record to keep. */
+    public interface Cut {
+        void make() throws IOException;
+    }
+
     /**
-     * Copies the end of a log into a directory whose name ends with {@code -stray}.
-     * Called by the log's owner before it truncates the log.
+     * Truncates a log, and keeps its end in a directory whose name ends with {@code -stray}. Whole segments move there, so
+     * only the one with the first record is copied. Called by the log's owner.
      *
-     * @throws StorageException if there is no complete copy; the log must then keep its records
+     * @throws StorageException if the records cannot be kept; the log then keeps them
      */
-    public static void keep(PartitionLog log, long fromOffset) throws StorageException {
+    public static void keep(PartitionLog log, long fromOffset, Cut cut) throws IOException {
         var view = log.view();
         if (fromOffset >= view.logEndOffset() || view.sizeBytes() == 0) {
+            cut.make();
             return;
         }
         var directory = log.directory();
-        var aside = log.path().resolveSibling(PartitionDirectory.strayName(log.partition(), directory.newId()));
+        var divided = view.segment(view.segmentOf(fromOffset));
+        var aside = copyEnd(log, divided, fromOffset);
+        int truncations = log.truncations();
+        log.state().chain.keepRemoved(new SegmentChain.Keep(divided.baseOffset(), aside));
         try {
-            copy(view, fromOffset, directory.disk(), aside);
-        } catch (IOException e) {
-            throw directory.failUnlessFull("Cannot keep a copy of the records of " + log.partition(), e);
+            cut.make();
+        } finally {
+            log.state().chain.keepRemoved(null);
+            if (log.truncations() == truncations && directory.isOnline()) {
+                // Otherwise each new attempt would leave another copy.
+                directory.disk().deleteRecursively(aside);
+            }
         }
         long first = Math.max(fromOffset, view.localStartOffset());
         long committed = Math.max(0, view.highWatermark() - first);
@@ -60,29 +73,46 @@ public final class AbandonedRecords {
                 aside);
     }
 
-    private static void copy(LogView view, long fromOffset, Disk disk, Path aside) throws IOException {
+    /** Returns the new directory, which is durable. */
+    private static Path copyEnd(PartitionLog log, Segment divided, long fromOffset) throws StorageException {
+        var directory = log.directory();
+        var disk = directory.disk();
         try {
-            disk.createDirectory(aside);
-            var segments = view.segments();
-            for (int i = 0; i < segments.size(); i++) {
-                if (i + 1 == segments.size() || segments.get(i + 1).baseOffset() > fromOffset) {
-                    copy(segments.get(i), fromOffset, disk, aside);
-                }
+            // The copy begins at an entry of the index, so it may have a few earlier batches too.
+            int start = fromOffset > divided.baseOffset() ? divided.positionBefore(fromOffset) : 0;
+            ensureRoom(log, divided.sizeBytes() - start, fromOffset);
+            var aside = log.path().resolveSibling(PartitionDirectory.strayName(log.partition(), directory.newId()));
+            try {
+                disk.createDirectory(aside);
+                copy(divided, start, disk, aside);
+                disk.forceDirectory(aside);
+                disk.forceDirectory(aside.getParent());
+                return aside;
+            } catch (IOException e) {
+                disk.deleteRecursively(aside);
+                throw e;
             }
-            disk.forceDirectory(aside);
-            disk.forceDirectory(aside.getParent());
-        } catch (IOException e) {
-            disk.deleteRecursively(aside);
+        } catch (StorageException e) {
             throw e;
+        } catch (IOException e) {
+            throw directory.failUnlessFull("Cannot keep a copy of the records of " + log.partition(), e);
         }
     }
 
-    /** The copy begins at an entry of the index, so it may have a few earlier batches too. */
-    private static void copy(Segment segment, long fromOffset, Disk disk, Path aside) throws IOException {
+    private static void ensureRoom(PartitionLog log, long bytes, long fromOffset) throws StorageException {
+        long missingBytes = bytes - log.directory().reserve().roomToCopy();
+        if (missingBytes > 0) {
+            throw new StorageException(
+                    "The leader lacks the records from offset " + fromOffset + " on. Keeping them as a stray log needs "
+                            + missingBytes + " bytes more than log directory " + log.directory() + " can spare",
+                    null);
+        }
+    }
+
+    private static void copy(Segment segment, int start, Disk disk, Path aside) throws IOException {
         if (segment.sizeBytes() == 0) {
             return;
         }
-        int start = fromOffset > segment.baseOffset() ? segment.positionBefore(fromOffset) : 0;
         var source = segment.log().acquire();
         try (var target = disk.openOrCreate(aside.resolve(SegmentNames.name(segment.baseOffset(), SegmentNames.LOG)))) {
             transfer(source, start, segment.sizeBytes(), target);

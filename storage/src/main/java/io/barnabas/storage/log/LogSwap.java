@@ -68,6 +68,7 @@ public final class LogSwap {
      *     and the copy was not renamed. If its directory is online, the copy is unchanged too.
      */
     public PartitionLog run(long nowMs) throws StorageException {
+        copy.context.directory().names().ensureUsable(copy.partition());
         long end = source.view.logEndOffset();
         // If the move began before the last start, the log may have got its topic id only after that.
         copy.topicId.take(source.topicId.id());

@@ -19,7 +19,7 @@ public record Obstacle(StallCause cause, long offset, String sentence) {
         return timestampMs > nowMs + CLOCK_DIFFERENCE_MS;
     }
 
-    /** @param endOffset the end of the segment or upload that has the record */
+    /** For a record in the segment or upload that ends at an offset. */
     public static Obstacle futureTimestamp(long endOffset, long timestampMs) {
         return new Obstacle(
                 StallCause.FUTURE_TIMESTAMP,

@@ -10,7 +10,7 @@ import io.barnabas.storage.retention.SegmentFacts;
 public final class RetentionObstacles {
     private RetentionObstacles() {}
 
-    /** @param retentionMs negative for unlimited */
+    /** A negative retention is unlimited. */
     public static Optional<Obstacle> find(LogView view, long retentionMs, long nowMs) throws IOException {
         if (retentionMs < 0) {
             return Optional.empty();

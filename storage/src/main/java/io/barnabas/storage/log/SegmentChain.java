@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -31,6 +32,12 @@ final class SegmentChain {
     private final BooleanSupplier mayHaveGaps;
     private final SegmentForce force;
     private boolean mustForceRolled;
+
+    /** Null except during a truncation whose records must be kept. */
+    private Keep toKeep;
+
+    /** The segments that begin above an offset move to a directory when they are removed, instead of being deleted. */
+    record Keep(long aboveOffset, Path directory) {}
 
     interface SegmentForce {
         void batchesOf(Segment segment) throws IOException;
@@ -263,11 +270,33 @@ final class SegmentChain {
 
     /** Renames the files of removed segments, and schedules their deletion for {@code deleteMs}. */
     void retire(List<Segment> old, long deleteMs) throws IOException {
+        if (toKeep != null) {
+            moveAside(old, toKeep);
+        }
         var paths = new ArrayList<Path>();
         for (var segment : old) {
             segment.retire(paths);
         }
         context.deletes().add(context.directory(), paths, deleteMs);
+    }
+
+    /** See {@link AbandonedRecords}. */
+    void keepRemoved(Keep keep) {
+        toKeep = keep;
+    }
+
+    /** The newest segment goes first, so that a crash leaves no gap in the log. */
+    private void moveAside(List<Segment> old, Keep keep) throws IOException {
+        var newestFirst = old.stream()
+                .filter(segment -> segment.baseOffset() > keep.aboveOffset && segment.sizeBytes() > 0)
+                .sorted(Comparator.comparingLong(Segment::baseOffset).reversed())
+                .toList();
+        for (var segment : newestFirst) {
+            force.batchesOf(segment);
+            var file = segment.log().path();
+            context.disk().rename(file, keep.directory.resolve(file.getFileName()));
+        }
+        context.disk().forceDirectory(keep.directory);
     }
 
     int size() {

@@ -54,6 +54,7 @@ final class FutureLogs {
     LogMove begin(PartitionLog source, LogDirectory target) throws StorageException {
         target.ensureOnline();
         var partition = source.partition();
+        target.names().ensureUsable(partition);
         var waiting = copies.get(partition);
         if (waiting != null) {
             drop(waiting);

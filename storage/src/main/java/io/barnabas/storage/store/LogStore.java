@@ -206,6 +206,7 @@ public final class LogStore implements AutoCloseable {
     void putInPlace(PartitionLog copy) throws StorageException {
         var directory = copy.directory();
         var path = directory.path().resolve(PartitionDirectory.name(copy.partition()));
+        directory.names().ensureUsable(copy.partition());
         try {
             newLogs.putAsideForeign(copy.partition(), directory);
             directory.disk().rename(copy.path(), path);

@@ -177,7 +177,7 @@ final class NewLogs {
         var path = directory.path().resolve(PartitionDirectory.name(partition));
         try {
             makeRoomFor(partition, directory);
-            directory.disk().createDirectory(path);
+            directory.names().create(partition);
             var context = store.context(partition, directory, path);
             var log = PartitionLog.create(context, topicIdPartition.topicId(), logConfig, clock.nowMs());
             add(log);
@@ -196,6 +196,7 @@ final class NewLogs {
 
     /** Makes sure that no earlier log with this name is in the way of a new one in the directory, or can come back. */
     void makeRoomFor(TopicPartition partition, LogDirectory directory) throws StorageException {
+        directory.names().ensureUsable(partition);
         for (var each : store.online()) {
             putAsideForeign(partition, each);
         }
@@ -211,7 +212,8 @@ final class NewLogs {
         var path = directory.path().resolve(PartitionDirectory.name(partition));
         var disk = directory.disk();
         try {
-            if (disk.exists(path) && !(disk.isDirectory(path) && disk.list(path).isEmpty())) {
+            if (directory.names().has(partition)
+                    && !(disk.isDirectory(path) && disk.list(path).isEmpty())) {
                 var to = path.resolveSibling(PartitionDirectory.strayName(partition, directory.newId()));
                 LOG.warn(
                         "Directory {} belongs to no partition, but a new partition needs its name. It is renamed to {}",

@@ -105,7 +105,8 @@ class ObstaclesTest {
         }
         assertHeldBy(StallCause.UNCOMMITTED);
         assertEquals(Optional.empty(), RetentionObstacles.find(log.view(), DAY_MS, NOW));
-        assertEquals(Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log.view(), DAY_MS, NOW + 2 * DAY_MS));
+        assertEquals(
+                Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log.view(), DAY_MS, NOW + 2 * DAY_MS));
         log.advanceHighWatermark(3);
         assertGoesOn();
     }

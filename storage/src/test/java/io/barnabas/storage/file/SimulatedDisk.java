@@ -7,6 +7,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,20 @@ public final class SimulatedDisk implements Disk {
     private record FileNode(SimulatedFile file) implements Node {}
 
     private static final class DirectoryNode implements Node {
-        final Map<String, Node> entries = new TreeMap<>();
+        final Map<String, Node> entries;
         /** The entries at the last force. */
         final Map<String, Node> durable = new TreeMap<>();
         /** The changes since then, oldest first. */
         final List<Change> unsynced = new ArrayList<>();
+
+        DirectoryNode() {
+            this(null);
+        }
+
+        /** @param order null if names that differ in case are different */
+        DirectoryNode(Comparator<String> order) {
+            entries = new TreeMap<>(order);
+        }
 
         void change(String removed, String added, Node node) {
             var change = new Change(removed, added, node);
@@ -72,6 +82,7 @@ public final class SimulatedDisk implements Disk {
     private final Set<Path> locks = new HashSet<>();
     private volatile BiPredicate<String, Path> failing = (operation, path) -> false;
     private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
+    private Comparator<String> nameOrder;
     private volatile boolean crashed;
     private volatile long usableBytes = Long.MAX_VALUE;
     private volatile long capacityBytes = Long.MAX_VALUE;
@@ -79,6 +90,13 @@ public final class SimulatedDisk implements Disk {
 
     public SimulatedDisk() {
         this(new DirectoryNode());
+    }
+
+    /** A disk like those of macOS and Windows, until it crashes. */
+    public static SimulatedDisk ignoringCase() {
+        var disk = new SimulatedDisk();
+        disk.nameOrder = String.CASE_INSENSITIVE_ORDER;
+        return disk;
     }
 
     private SimulatedDisk(DirectoryNode root) {
@@ -291,7 +309,7 @@ public final class SimulatedDisk implements Disk {
     public synchronized void createDirectory(Path directory) throws IOException {
         check("create", directory);
         if (node(directory) == null) {
-            parent(directory).change(null, directory.getFileName().toString(), new DirectoryNode());
+            parent(directory).change(null, directory.getFileName().toString(), new DirectoryNode(nameOrder));
         }
     }
 

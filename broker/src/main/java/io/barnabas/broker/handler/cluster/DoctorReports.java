@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.protocol.message.NodeReportResponse.StalledLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.protocol.message.NodeReportRequest.OffsetTimeQuery;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.OffsetTimes;
+import io.barnabas.protocol.message.NodeReportResponse.StalledLog;
 import io.barnabas.storage.runtime.StateBudget;
 import io.barnabas.storage.store.LogStore;
 

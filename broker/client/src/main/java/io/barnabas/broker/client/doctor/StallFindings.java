@@ -26,7 +26,8 @@ record StallFindings(HealthCheck.HealthFacts facts) {
         facts.brokers().forEach((node, health) -> {
             for (var log : health.stalledLogs()) {
                 byProblem
-                        .computeIfAbsent(new Problem(log.topicName(), log.work(), log.cause()), any -> new ArrayList<>())
+                        .computeIfAbsent(
+                                new Problem(log.topicName(), log.work(), log.cause()), any -> new ArrayList<>())
                         .add(new Replica(node, log));
             }
         });
@@ -40,7 +41,10 @@ record StallFindings(HealthCheck.HealthFacts facts) {
         return new Finding(
                 FindingKind.LOG_STALLED,
                 Severity.WARNING,
-                "The " + problem.work() + " of " + Phrases.some(names) + " is stuck, so the topic keeps growing.",
+                "The " + problem.work() + " of " + Phrases.some(names) + " is stuck, so "
+                        + (problem.work().equals("truncation")
+                                ? "a replica stays out of sync."
+                                : "the topic keeps growing."),
                 names,
                 replicas.stream()
                         .limit(MOST_EXAMPLES)
@@ -53,15 +57,16 @@ record StallFindings(HealthCheck.HealthFacts facts) {
     }
 
     private List<Remedy> remedies(StallCause cause, Problem problem, List<Replica> replicas) {
-        var nodes = Phrases.nodes(new TreeSet<>(replicas.stream().map(Replica::node).toList()));
+        var nodes =
+                Phrases.nodes(new TreeSet<>(replicas.stream().map(Replica::node).toList()));
         return switch (cause) {
             case FUTURE_TIMESTAMP -> futureTimestamp(problem, replicas.get(0).log());
             case ERROR ->
                 List.of(Remedy.byHand("The log of " + nodes + " has the details. If a batch is damaged and another"
                         + " replica is sound, reassign the partition to other brokers, so that it is copied anew."));
             case NO_SPACE ->
-                List.of(Remedy.byHand("Enlarge the disk of " + nodes
-                        + ", or free space on it. Compaction needs room for what stays of one segment."));
+                List.of(Remedy.byHand("Enlarge the disk of " + nodes + ", or free space on it. The " + problem.work()
+                        + " needs room for at most one segment."));
             case CLEANER_OFF -> List.of(Remedy.byHand("Remove log.cleaner.enable=false, and restart " + nodes + "."));
             case CLEANER_BUSY ->
                 List.of(Remedy.byHand("Raise log.cleaner.threads or log.cleaner.io.max.bytes.per.second on " + nodes
@@ -71,8 +76,8 @@ record StallFindings(HealthCheck.HealthFacts facts) {
             case UNCOMMITTED -> List.of(Remedy.byHand("Bring the partition's replicas back in sync."));
             case NOT_UPLOADED -> List.of(Remedy.byHand("Make the object store work again for the partition's leader."));
             case MOVING ->
-                List.of(Remedy.byHand("Raise replica.alter.log.dirs.io.max.bytes.per.second on " + nodes
-                        + ", or cancel the move."));
+                List.of(Remedy.byHand(
+                        "Raise replica.alter.log.dirs.io.max.bytes.per.second on " + nodes + ", or cancel the move."));
         };
     }
 

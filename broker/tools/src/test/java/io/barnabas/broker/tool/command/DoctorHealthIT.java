@@ -1,6 +1,5 @@
 package io.barnabas.broker.tool.command;
 
-import io.barnabas.broker.testing.AdminPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.Map;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
