@@ -68,7 +68,7 @@ final class ReplicasPart implements BrokerPart {
     /** Null if the cleaner is switched off. */
     private final Compaction compaction;
 
-    private final StalledLogs stalled;
+    private final StallReports stallReports;
 
     /** Starts the threads for the replicas, and adds to {@code started} what must be closed. */
     ReplicasPart(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
@@ -110,7 +110,9 @@ final class ReplicasPart implements BrokerPart {
                 ? started.add(new Compaction(logs, partitions, context.nodeConfig()))
                 : null;
         coldReads = ColdReads.of(logs.directories(), environment::diskThreads, environment.clock());
-        stalled = new StalledLogs(new CompactionObstacles(compaction == null ? null : compaction.compactor()));
+        var stalled = new StalledLogs(new CompactionObstacles(compaction == null ? null : compaction.compactor()));
+        stallReports = new StallReports(stalled, logs.clock());
+        context.telemetry().healthSource(stallReports::addTo);
         started.add(new Maintenance(logs, partitions, stalled, maintenancePeriods(), timer, environment.threads()));
     }
 
@@ -215,7 +217,7 @@ final class ReplicasPart implements BrokerPart {
                         assignments::unconfirmedCount));
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction, flushes);
-        StallReports.register(context.telemetry(), stalled, logs.clock());
+        stallReports.registerMetrics(context.telemetry());
         PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));
     }
 

@@ -17,20 +17,18 @@ public final class StallReports {
     private final StalledLogs stalled;
     private final Clock clock;
 
-    private StallReports(StalledLogs stalled, Clock clock) {
+    public StallReports(StalledLogs stalled, Clock clock) {
         this.stalled = stalled;
         this.clock = clock;
     }
 
-    public static void register(Telemetry telemetry, StalledLogs stalled, Clock clock) {
-        var reports = new StallReports(stalled, clock);
+    public void registerMetrics(Telemetry telemetry) {
         telemetry.gauge(
                 "barnabas_stalled_logs", "Logs whose retention or compaction is stuck", () -> stalled.all().stream()
                         .map(stall -> stall.partition())
                         .distinct()
                         .count());
-        telemetry.source(reports::series);
-        telemetry.healthSource(reports::addTo);
+        telemetry.source(this::series);
     }
 
     private List<Family> series() {
@@ -52,7 +50,7 @@ public final class StallReports {
         return List.of(seconds);
     }
 
-    private void addTo(NodeHealth health) {
+    public void addTo(NodeHealth health) {
         health.stalledLogs(named());
     }
 
