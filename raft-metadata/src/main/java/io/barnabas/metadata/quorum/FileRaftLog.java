@@ -59,7 +59,7 @@ final class FileRaftLog implements LogStorage {
     /** Guarded by {@link #changing}. */
     private boolean closing;
 
-    /** @param segmentBytes a new segment begins when the last one has reached this size */
+    /** @param segmentBytes a new segment begins when the last one has reached this size, at the latest */
     FileRaftLog(Path directory, MetadataSpace space, long segmentBytes) {
         this.directory = directory;
         this.space = space;
@@ -295,13 +295,18 @@ final class FileRaftLog implements LogStorage {
     }
 
     private RaftSegment segmentFor(long index) throws IOException {
-        if (segments.isEmpty() || segments.lastEntry().getValue().sizeBytes() >= segmentBytes) {
+        if (segments.isEmpty() || isComplete(segments.lastEntry().getValue())) {
             var created = RaftSegment.create(space, directory, index);
             synchronized (this) {
                 segments.put(index, created);
             }
         }
         return segments.lastEntry().getValue();
+    }
+
+    /** A segment whose beginning a snapshot has replaced must end, or it could not be deleted until it is full. */
+    private boolean isComplete(RaftSegment last) {
+        return last.sizeBytes() >= segmentBytes || last.firstIndex() < getFirstLogIndex();
     }
 
     /**

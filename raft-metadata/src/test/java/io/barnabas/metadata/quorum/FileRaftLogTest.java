@@ -109,6 +109,21 @@ class FileRaftLogTest {
         log.shutdown();
     }
 
+    /** A cluster with few changes needs years to fill a segment. */
+    @Test
+    void entriesBeforeSnapshotsLeaveTheDiskAlthoughNoSegmentIsFull() throws IOException {
+        var log = open(home);
+        for (int index = 1; index <= 4; index++) {
+            assertTrue(log.appendEntry(entry(index, "value " + index)));
+            assertTrue(log.truncatePrefix(index));
+        }
+        for (var file : files(home)) {
+            assertEquals(-1, positionOf(file, "value 1"), file.toString());
+        }
+        assertEquals("value 4", value(log.getEntry(4)));
+        log.shutdown();
+    }
+
     /** Writes one file with three appends, which have one, three and one entries. */
     private Path threeAppends() throws IOException {
         var log = open(home);
