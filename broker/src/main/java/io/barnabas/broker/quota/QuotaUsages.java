@@ -53,10 +53,15 @@ final class QuotaUsages {
 
     void use(Map<QuotaEntity, Map<String, Double>> quotas) {
         rules = new QuotaRules(type, quotas);
-        if (rules.isEmpty()) {
-            ofKnown.clear();
-            ofInvented.clear();
-        }
+        ofKnown.removeIf(this::hasNoQuota);
+        ofInvented.removeIf(this::hasNoQuota);
+    }
+
+    /** A shortened client id cannot find its rule, so it keeps its pot while there is any. */
+    private boolean hasNoQuota(Owner owner) {
+        return owner.clientId().length() > MAX_NAME_CHARS
+                ? rules.isEmpty()
+                : rules.find(owner.user(), owner.clientId()) == null;
     }
 
     boolean hasRules() {

@@ -3,6 +3,7 @@ package io.barnabas.broker.quota;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.pool.PoolSizes;
@@ -37,7 +38,7 @@ final class RecentlyUsed<K, V> {
         return values.size();
     }
 
-    synchronized void clear() {
-        values.clear();
+    synchronized void removeIf(Predicate<K> unwanted) {
+        values.keySet().removeIf(unwanted);
     }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.broker.quota;
 
+import java.util.HashMap;
 import java.util.Map;
 
 import io.barnabas.broker.telemetry.DeclaredValues;
@@ -34,6 +35,30 @@ class QuotaSeriesTest {
         usages.use(Map.of(HandRunQuotas.client("app"), Map.of(QuotaType.FETCH.key(), 100.0)));
         usages.share("other", "app").pot().add(50, 100);
         assertEquals(5, DeclaredValues.of(usages::listMetrics).get("Fetch byte-rate app"));
+    }
+
+    @Test
+    void aRemovedQuotaLeavesNoSeriesAndTheOthersKeepTheirRates() {
+        var usages = new QuotaUsages(QuotaType.FETCH, new QuotaWindows(11, 1_000), () -> 0);
+        var limit = Map.of(QuotaType.FETCH.key(), 100.0);
+        var longId = "x".repeat(200);
+        var lasting = Map.of(HandRunQuotas.user("stays"), limit, HandRunQuotas.client(longId), limit);
+        usages.use(lasting);
+        usages.share("stays", "app").pot().add(50, 100);
+        usages.share("other", longId).pot().add(50, 100);
+        var before = DeclaredValues.of(usages::listMetrics);
+
+        var more = new HashMap<>(lasting);
+        more.put(HandRunQuotas.user("leaves"), limit);
+        more.put(HandRunQuotas.client("tool"), limit);
+        usages.use(more);
+        usages.share("leaves", "app");
+        usages.share("other", "tool");
+        assertEquals(4, usages.size());
+
+        usages.use(lasting);
+        assertEquals(2, usages.size());
+        assertEquals(before, DeclaredValues.of(usages::listMetrics));
     }
 
     @Test
