@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the output of a node or a command as it grows, and finds the errors that no fault explains. */
-final class LoggedErrors {
+public final class LoggedErrors {
     private static final Pattern ERROR =
             Pattern.compile("^\\[[^\\]]+\\] (ERROR|FATAL) |^Exception in thread|OutOfMemoryError");
     private static final Pattern OF_FULL_DISK = Pattern.compile("No space left|until there is space");
@@ -22,8 +22,13 @@ final class LoggedErrors {
     private final Path log;
     private long position;
 
-    LoggedErrors(Path log) {
+    public LoggedErrors(Path log) {
         this.log = log;
+    }
+
+    /** Returns the errors since the last call, of a node that had no fault. */
+    public List<String> next() throws IOException {
+        return next(Optional.empty());
     }
 
     /** Returns the unexplained errors since the last call, given the fault that this node had meanwhile. */

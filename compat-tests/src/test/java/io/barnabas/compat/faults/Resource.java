@@ -3,7 +3,7 @@ package io.barnabas.compat.faults;
 import java.util.Locale;
 
 /** What a node must not need more of as time passes. */
-enum Resource {
+public enum Resource {
     HEAP("live heap", 1 << 20, true),
     NATIVE("native memory", 4 << 20, true),
     DESCRIPTORS("descriptors", 10, false),

@@ -171,7 +171,8 @@ final class Soak {
 
     /** Keeps the details of two samples, whose difference shows what has grown. */
     private Usage measure(Duration elapsed) throws IOException {
-        var usage = Usage.of(nodes.node(Strike.SURVIVOR), home);
+        var survivor = nodes.node(Strike.SURVIVOR);
+        var usage = Usage.of(survivor.pid(), survivor.logDirs(), home);
         boolean isEarly = elapsed.compareTo(options.length().dividedBy(4)) < 0;
         Files.writeString(results.resolve(isEarly ? "after-first-quarter.txt" : "at-end.txt"), usage.details());
         note("    " + usage.values());

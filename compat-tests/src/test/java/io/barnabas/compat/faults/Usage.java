@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param details the classes on the heap, the descriptors and the threads, which show what has grown
  */
-record Usage(Map<Resource, Long> values, String details) {
+public record Usage(Map<Resource, Long> values, String details) {
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
     /** How jcmd prints the reserved addresses of a part of the heap or of the code cache. */
     private static final Pattern RESERVED =
@@ -25,8 +25,7 @@ record Usage(Map<Resource, Long> values, String details) {
     private static final Pattern OWN_PAGES = Pattern.compile("^(?:Anonymous|Swap): +(\\d+) kB");
 
     /** Causes a full garbage collection in the process. */
-    static Usage of(Node node, Path scratch) throws IOException {
-        long pid = node.pid();
+    public static Usage of(long pid, List<Path> logDirs, Path scratch) throws IOException {
         var commands = Files.write(
                 scratch.resolve("jcmd.txt"), List.of("GC.class_histogram", "GC.heap_info", "Compiler.codecache"));
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -44,7 +43,7 @@ record Usage(Map<Resource, Long> values, String details) {
                 process.resolve("fd"), link -> Files.readSymbolicLink(link).toString());
         long ofLogs = descriptors.stream()
                 .filter(file -> !file.endsWith(" (deleted)"))
-                .filter(file -> node.logDirs().stream().anyMatch(dir -> file.startsWith(dir + "/")))
+                .filter(file -> logDirs.stream().anyMatch(dir -> file.startsWith(dir + "/")))
                 .distinct()
                 .count();
         var threads = describe(process.resolve("task"), task -> Files.readString(task.resolve("comm"))
