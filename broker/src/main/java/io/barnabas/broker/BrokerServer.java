@@ -164,8 +164,14 @@ public final class BrokerServer implements AutoCloseable {
         if (missing.lacksTrustedRecords()) {
             logs.forgetCleanShutdown();
         }
+        var intact = new IntactLogs(
+                logs,
+                environment::pageCacheId,
+                metadata.image().cluster().broker(config.nodeId()),
+                missing.lacksTrustedRecords(),
+                abandons);
         var registration = Registration.of(config, identity, incarnationId, environment.advertisedListeners())
-                .previousBrokerEpoch(logs.lastBrokerEpoch());
+                .previousBrokerEpoch(intact.previousBrokerEpoch());
         lifecycle = new BrokerLifecycle(
                 controller,
                 () -> settingsReport.offset(metadata.image()),
@@ -200,12 +206,6 @@ public final class BrokerServer implements AutoCloseable {
         logs.checkSpace();
         missing.markOffline(logs, partitions());
         var position = started.add(new PositionWriter(logs, readers));
-        var intact = new IntactLogs(
-                logs,
-                environment::pageCacheId,
-                metadata.image().cluster().broker(config.nodeId()),
-                missing.lacksTrustedRecords(),
-                abandons);
         var logEnds = started.add(new LogEndReporter(registration, partitions(), intact, controller, timer, readers));
         metadata.listen(started.add(metadataPublisher(incarnationId, position, logEnds)));
         started.add(() -> environment.await(

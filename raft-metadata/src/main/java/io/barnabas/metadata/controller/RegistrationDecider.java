@@ -65,8 +65,8 @@ final class RegistrationDecider {
 
     /**
      * Ends the previous process of a broker. If the new process names the epoch of the last registration, the broker
-     * was shut down cleanly, and has all records except those in directories that it lacks now. If the broker was
-     * unregistered, it may be another machine with an empty disk.
+     * was shut down cleanly or is intact (decision 19), and has all records except those in directories that it lacks
+     * now. If the broker was unregistered, it may be another machine with an empty disk.
      *
      * @param existing null if the broker is not registered
      */

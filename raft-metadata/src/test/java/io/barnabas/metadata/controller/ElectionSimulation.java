@@ -93,7 +93,7 @@ class ElectionSimulation {
 
         long incarnation = 1;
         boolean running = true;
-        /** Whether the last process flushed its logs before it ended. */
+        /** Whether the last process flushed its logs before it ended, or left them in the page cache. */
         boolean cleanShutdown;
         /** The log directory for the replica. */
         Uuid directory;
@@ -226,6 +226,9 @@ class ElectionSimulation {
                 int left = random.nextInt(length + 1);
                 logs.truncate(broker.id, left);
                 note(broker + " loses " + (length - left) + " of " + length + " records");
+            } else if (random.nextBoolean()) {
+                broker.cleanShutdown = true;
+                note(broker + " is intact");
             }
             // Otherwise it may register again before its session expires.
             if (random.nextBoolean()) {

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows how far an election can trust this broker's logs of the partitions that it led last, although it was not shut
- * down cleanly (decision 19 of raft-metadata). Each log directory has two files for that. One has the broker epoch, which
- * differs in an old copy of the directory. The other has the id of the page cache, which differs after a reboot, a new
- * mount or an error of the file system.
+ * Knows how far an election can trust this broker's logs, although it was not shut down cleanly (decision 19 of
+ * raft-metadata). Each log directory has two files for that. One has the broker epoch, which differs in an old copy of
+ * the directory. The other has the id of the page cache, which differs after a reboot, a new mount or an error of the
+ * file system.
  */
 public final class IntactLogs {
     private static final Logger LOG = LoggerFactory.getLogger(IntactLogs.class);
@@ -29,6 +29,7 @@ public final class IntactLogs {
 
     private final boolean areCurrent;
     private final boolean areIntact;
+    private final long previousBrokerEpoch;
 
     /**
      * Reads the files.
@@ -67,10 +68,19 @@ public final class IntactLogs {
                 && used.equals(logs.directories())
                 && used.stream()
                         .allMatch(directory -> has(directory, directory.bootMarker(), pageCacheIds.get(directory)));
+        this.previousBrokerEpoch = areIntact ? previous.epoch() : logs.lastBrokerEpoch();
         if (!areIntact) {
             // The next process may find no sign of the loss any more.
             logs.directories().forEach(LogDirectory::noteLostWrites);
         }
+    }
+
+    /**
+     * The epoch of the last process if the logs have all that it wrote; otherwise −1. A broker that registers with it
+     * stays an eligible leader, so intact logs count like a clean shutdown.
+     */
+    public long previousBrokerEpoch() {
+        return previousBrokerEpoch;
     }
 
     /** Whether the directories are known not to be old copies, although the power may have failed. */
