@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -45,12 +46,15 @@ class DeadLetterFailoverIT {
             "default.replication.factor",
             "9",
             "offsets.topic.replication.factor",
-            "3");
+            "3",
+            "admin.listeners",
+            AdminPages.ANY_PORT);
 
     /** KAFKA-20672. */
     @Test
     void theNextLeaderWritesTheLetterAndTheStartMoves(@TempDir Path home) throws Exception {
-        try (var cluster = TestCluster.start(home, SETTINGS);
+        try (var pages = new AdminPages();
+                var cluster = TestCluster.start(home, SETTINGS);
                 var admin = Admin.create(client(cluster))) {
             admin.createTopics(List.of(new NewTopic("jobs", Map.of(0, List.of(1, 2)))))
                     .all()
@@ -78,6 +82,7 @@ class DeadLetterFailoverIT {
                         List.of(Optional.empty()),
                         List.copyOf(consumer.commitSync().values()));
                 assertEquals(0, states.summary(key).toCompletableFuture().get().startOffset());
+                await().atMost(PATIENCE).until(() -> waitsForLetters(pages));
 
                 cluster.stop(1);
                 var letters = new NewTopic("dlq.jobs", Map.of(0, List.of(3, 2)));
@@ -97,6 +102,14 @@ class DeadLetterFailoverIT {
                 assertEquals("poison", first(reader::poll).value());
             }
         }
+    }
+
+    private static boolean waitsForLetters(AdminPages pages) throws Exception {
+        var name = "barnabas_dead_letters_wait_seconds{group=\"g\"";
+        return pages.ofEach(3, "/metrics").stream()
+                .flatMap(String::lines)
+                .anyMatch(
+                        line -> line.startsWith(name) && Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 0);
     }
 
     private static Map<String, Object> client(TestCluster cluster) {

@@ -147,6 +147,13 @@ class DeadLettersIT {
         assertFalse(letters().enabledFor("a group without configs"));
     }
 
+    @Test
+    void aTopicThatCanNeverBeCreatedIsNotAwaited() throws Exception {
+        assertFalse(write(source("illegal", "dlq.no spaces", true, List.of("a")), rejected(0, 0)));
+
+        assertEquals(1, metric("barnabas_dead_letters_lost_total", "illegal"));
+    }
+
     /** The sum over all nodes. */
     private static double metric(String name, String group) throws Exception {
         return pages.ofEach(3, "/metrics").stream()
@@ -165,10 +172,7 @@ class DeadLettersIT {
     }
 
     private static boolean write(ShareKey source, Range... ranges) throws Exception {
-        return letters()
-                .write(source, List.of(ranges))
-                .toCompletableFuture()
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return letters().write(source, List.of(ranges)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static Map<String, Object> client() {

@@ -50,8 +50,15 @@ final class EverythingLoad {
     }
 
     void createTopics() {
-        begin.accept(new ShareGroupCreator(
-                cluster, SharedTopic.groupOf(EVENTS), lockMs, () -> create(EVENTS, count(1, 2), Map.of(), () -> {})));
+        var group = new ShareGroupCreator(
+                cluster, SharedTopic.groupOf(EVENTS), lockMs, () -> create(EVENTS, count(1, 2), Map.of(), () -> {}));
+        if (hasDeadLetters()) {
+            Runnable configure = () -> begin.accept(group.withLettersTo(DeadLetterTopic.NAME));
+            begin.accept(
+                    new TopicCreator(cluster, DeadLetterTopic.NAME, 1, 2, configure).with(DeadLetterTopic.CONFIGS));
+        } else {
+            begin.accept(group);
+        }
         if (recipe.has(Ingredient.COMPACTION)) {
             create(
                     KEYS,
@@ -67,6 +74,10 @@ final class EverythingLoad {
                             "300"),
                     () -> {});
         }
+    }
+
+    private boolean hasDeadLetters() {
+        return recipe.has(Ingredient.SHARE_GROUPS) && !recipe.has(Ingredient.OLD_FEATURE_LEVELS);
     }
 
     private void create(String topic, int partitions, Map<String, String> own, Runnable whenCreated) {
@@ -202,6 +213,9 @@ final class EverythingLoad {
     /** Precondition: the clients of the audit are done. */
     void endAudit() {
         shared.ifPresent(SharedTopic::complete);
+        if (hasDeadLetters()) {
+            shared.orElseThrow().checkLetters(new DeadLetterTopic(cluster));
+        }
         if (auditsTransactions()) {
             transactions.check();
         }

@@ -41,7 +41,7 @@ final class ShareAcknowledgements {
             long choice = acceptsAll || hold.deliveryCount() >= LAST_TRY ? 0 : events.between(0, 19);
             if (choice < 13) {
                 add(hold, choice < 12 ? ACCEPT : REJECT);
-                hold.finishing();
+                hold.finishing(choice < 12);
                 finishing.add(hold);
             } else if (choice < 15) {
                 add(hold, RELEASE);

@@ -12,6 +12,7 @@ final class ShareGroupCreator extends SimulatedClient {
     private final String groupId;
     private final long lockMs;
     private final Runnable whenSet;
+    private String letterTopic = "";
     private boolean done;
 
     ShareGroupCreator(SimulatedCluster cluster, String groupId, long lockMs, Runnable whenSet) {
@@ -19,6 +20,11 @@ final class ShareGroupCreator extends SimulatedClient {
         this.groupId = groupId;
         this.lockMs = lockMs;
         this.whenSet = whenSet;
+    }
+
+    ShareGroupCreator withLettersTo(String topic) {
+        letterTopic = topic;
+        return this;
     }
 
     @Override
@@ -35,6 +41,7 @@ final class ShareGroupCreator extends SimulatedClient {
         resource.configs().add(config("share.record.lock.duration.ms", lockMs));
         resource.configs().add(config("share.delivery.count.limit", SharedTopic.DELIVERY_LIMIT));
         resource.configs().add(config("share.partition.max.record.locks", FEWEST_LOCKS));
+        resource.configs().add(config(DeadLetterTopic.KEY_OF_GROUP, letterTopic));
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
         this.<IncrementalAlterConfigsResponse>call(request, 1, response -> {

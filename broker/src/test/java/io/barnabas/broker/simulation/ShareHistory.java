@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
@@ -16,6 +17,7 @@ import java.util.function.LongPredicate;
  *   <li>A record never returns after its acceptance or rejection was confirmed: no fetch that is sent later gets it,
  *       also not from a former leader that has not heard of its successor.
  *   <li>Every record is delivered until a member finishes it.
+ *   <li>If the group has a dead-letter topic, every record that no member accepted gets a letter.
  * </ul>
  */
 final class ShareHistory {
@@ -51,6 +53,7 @@ final class ShareHistory {
         private long lockedNs;
 
         private boolean isGivenUp;
+        private boolean mayBeAccepted;
 
         private Hold(String member, long offset, int deliveryCount, Exchange fetch, BooleanSupplier isConnected) {
             this.member = member;
@@ -85,13 +88,15 @@ final class ShareHistory {
         }
 
         /** Called before the member sends an acceptance or a rejection. */
-        void finishing() {
+        void finishing(boolean accepts) {
             giveUp();
+            mayBeAccepted = accepts;
             fates.get(offset).attempts++;
         }
 
         /** Called when the broker says that the member did not hold what it wanted to finish. */
         void refused() {
+            mayBeAccepted = false;
             fates.get(offset).attempts--;
         }
 
@@ -173,6 +178,15 @@ final class ShareHistory {
                 fail(offset, "was not finished by any member, and did not return after " + fate.holds);
             }
         }
+    }
+
+    /** Called with the offsets that have a dead letter when the brokers say that the group has no lag. */
+    void checkLetters(Set<Long> letters) {
+        fates.forEach((offset, fate) -> {
+            if (!letters.contains(offset) && fate.holds.stream().noneMatch(hold -> hold.mayBeAccepted)) {
+                fail(offset, "has no dead letter after " + fate.holds);
+            }
+        });
     }
 
     private void fail(long offset, String what) {

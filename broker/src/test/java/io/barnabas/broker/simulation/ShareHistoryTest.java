@@ -29,7 +29,7 @@ class ShareHistoryTest {
     }
 
     private static void accept(Hold hold, Exchange confirmation) {
-        hold.finishing();
+        hold.finishing(true);
         hold.finished(confirmation);
     }
 

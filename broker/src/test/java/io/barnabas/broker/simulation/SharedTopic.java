@@ -31,6 +31,7 @@ final class SharedTopic {
         cluster.destroyed()
                 .listen(
                         id -> id.topicId().equals(id())
+                                || id.topicPartition().topic().equals(DeadLetterTopic.NAME)
                                 || id.topicPartition().topic().startsWith("__"),
                         offset -> mayHaveLost = true);
     }
@@ -63,7 +64,7 @@ final class SharedTopic {
         return histories.get(partition);
     }
 
-    /** Whether the cluster may have lost committed records, of this topic or of the coordinators. */
+    /** Whether the cluster may have lost committed records, of this topic, its letters or the coordinators. */
     boolean mayHaveLost() {
         return mayHaveLost;
     }
@@ -72,6 +73,13 @@ final class SharedTopic {
     void complete() {
         for (var target : targets) {
             deliveries(target.partition()).complete(target.history().knownOffsets());
+        }
+    }
+
+    /** Checks that the records that the group gave up have letters. Precondition: as for {@link #complete}. */
+    void checkLetters(DeadLetterTopic letters) {
+        for (var target : targets) {
+            deliveries(target.partition()).checkLetters(letters.offsetsOf(target.partition()));
         }
     }
 }

@@ -44,7 +44,7 @@ public final class AutoTopics {
 
     private final Forwarding forwarding;
     private final BrokerConfig config;
-    private final Map<String, CompletableFuture<Void>> inProgress = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<ErrorCode>> inProgress = new ConcurrentHashMap<>();
     private final LogRateLimit warnings;
 
     private final Map<String, Integer> inProgressOfUser = new ConcurrentHashMap<>();
@@ -87,9 +87,9 @@ public final class AutoTopics {
         var underWay = inProgress.get(topic);
         if (underWay != null) {
             endOne(user);
-            return underWay;
+            return underWay.thenApply(error -> null);
         }
-        return create(client.causing(ApiKey.CREATE_TOPICS), settings).whenComplete((done, failure) -> endOne(user));
+        return create(client.causing(ApiKey.CREATE_TOPICS), settings).thenRun(() -> endOne(user));
     }
 
     private void endOne(String user) {
@@ -103,11 +103,15 @@ public final class AutoTopics {
 
     /** Starts to create the topic of a coordinator, whether or not clients may create topics. */
     public CompletionStage<Void> create(InternalTopic topic) {
-        return create(OF_NODE, settingsOf(topic));
+        return create(OF_NODE, settingsOf(topic)).thenApply(error -> null);
     }
 
-    /** Starts to create a topic with these configs and the default size, with the rights of this broker. */
-    public CompletionStage<Void> create(String topic, Map<String, String> configs) {
+    /**
+     * Starts to create a topic with these configs and the default size, with the rights of this broker.
+     *
+     * @return completes with the controller's answer; never fails
+     */
+    public CompletionStage<ErrorCode> create(String topic, Map<String, String> configs) {
         return create(
                 OF_NODE,
                 configured(topic, configs)
@@ -133,8 +137,8 @@ public final class AutoTopics {
      *
      * @return completes when the topic has been created or refused; never fails
      */
-    private CompletionStage<Void> create(RequestContext context, CreatableTopic topic) {
-        var done = new CompletableFuture<Void>();
+    private CompletionStage<ErrorCode> create(RequestContext context, CreatableTopic topic) {
+        var done = new CompletableFuture<ErrorCode>();
         var underWay = inProgress.putIfAbsent(topic.name(), done);
         if (underWay != null) {
             return underWay;
@@ -145,10 +149,14 @@ public final class AutoTopics {
             inProgress.remove(topic.name());
             if (failure != null) {
                 refused(topic.name(), failure.toString());
+                done.complete(ErrorCode.NETWORK_EXCEPTION);
             } else {
                 response.topics().forEach(this::logIfRefused);
+                done.complete(response.topics().stream()
+                        .map(result -> ErrorCode.of(result.errorCode()))
+                        .findFirst()
+                        .orElse(ErrorCode.UNKNOWN_SERVER_ERROR));
             }
-            done.complete(null);
         });
         return done;
     }

@@ -1,7 +1,7 @@
 package io.barnabas.broker.share.letters;
 
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 
@@ -16,9 +16,9 @@ public interface DeadLetters {
      * @param ranges ascending; the caller must not change the list afterwards
      * @return completes on any thread, perhaps before this method returns, and never exceptionally: with true once all
      *     letters are committed, with false if some were given up, which is logged. Either way the records are to be
-     *     archived
+     *     archived. It stays open for as long as the topic is unavailable; cancelling it ends the attempts
      */
-    CompletionStage<Boolean> write(ShareKey source, List<Range> ranges);
+    CompletableFuture<Boolean> write(ShareKey source, List<Range> ranges);
 
     /**
      * Neighbouring offsets that were given up for the same reason.

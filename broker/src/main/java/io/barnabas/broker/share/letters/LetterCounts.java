@@ -23,6 +23,9 @@ final class LetterCounts {
             BEAN.meter("DeadLetterQueueFailedProduceRequestsPerSec", "errors", "Such attempts that failed");
 
     private final Map<String, OfGroup> groups = new ConcurrentHashMap<>();
+    private final Map<Object, Wait> waits = new ConcurrentHashMap<>();
+
+    private record Wait(String groupId, long sinceMs) {}
 
     private record OfGroup(LongAdder written, LongAdder lost, LongAdder requests, LongAdder failedRequests) {}
 
@@ -47,6 +50,14 @@ final class LetterCounts {
         of(groupId).lost().add(letters);
     }
 
+    void beginWait(Object delivery, String groupId, long nowMs) {
+        waits.put(delivery, new Wait(groupId, nowMs));
+    }
+
+    void endWait(Object delivery) {
+        waits.remove(delivery);
+    }
+
     /** Forgets the groups that fail the test, so that there are never more than have configs. */
     void retain(Predicate<String> test) {
         groups.keySet().removeIf(test.negate());
@@ -60,10 +71,20 @@ final class LetterCounts {
         });
     }
 
-    List<Family> families() {
+    List<Family> families(long nowMs) {
         var lost = Family.untyped("barnabas_dead_letters_lost_total", "Records archived without a letter", "group");
         new TreeMap<>(groups)
                 .forEach((groupId, counts) -> lost.add(counts.lost().doubleValue(), groupId));
-        return List.of(lost);
+        return List.of(lost, longestWaits(nowMs));
+    }
+
+    private Family longestWaits(long nowMs) {
+        var longestMs = new TreeMap<String, Long>();
+        groups.keySet().forEach(groupId -> longestMs.put(groupId, 0L));
+        waits.values().forEach(wait -> longestMs.merge(wait.groupId(), nowMs - wait.sinceMs(), Math::max));
+        var family = Family.gauge(
+                "barnabas_dead_letters_wait_seconds", "How long letters have been waiting for their topic", "group");
+        longestMs.forEach((groupId, ms) -> family.add(ms / 1_000.0, groupId));
+        return family;
     }
 }

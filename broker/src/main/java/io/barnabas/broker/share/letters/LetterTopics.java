@@ -1,6 +1,7 @@
 package io.barnabas.broker.share.letters;
 
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.config.EffectiveGroupConfigs;
 import io.barnabas.broker.controlplane.Cluster;
@@ -11,12 +12,13 @@ import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 
 /** Says where the letters of a group go, according to the configs of group, topic and broker. Any thread. */
 public final class LetterTopics {
-    private static final String NAME = "errors.deadletterqueue.topic.name";
+    static final String NAME = "errors.deadletterqueue.topic.name";
     private static final String COPY = "errors.deadletterqueue.copy.record.enable";
     private static final String PREFIX = "errors.deadletterqueue.topic.name.prefix";
     private static final String AUTO_CREATE = "errors.deadletterqueue.auto.create.topics.enable";
@@ -37,6 +39,9 @@ public final class LetterTopics {
 
     /** The letters cannot be sent: not now, or not before somebody changes a config. */
     record Missing(String why, boolean mayPass) implements Lookup {}
+
+    /** The topic does not exist yet. Even after its creation, this broker must first learn of it. */
+    record Creating(CompletionStage<Missing> outcome) implements Lookup {}
 
     public LetterTopics(
             Cluster cluster,
@@ -75,8 +80,8 @@ public final class LetterTopics {
             return new Missing("the topic " + name + " does not exist, and " + AUTO_CREATE + " is false", false);
         }
         if (topic == null) {
-            var unused = autoTopics.create(name, Map.of(ENABLE, "true", "message.timestamp.type", "CreateTime"));
-            return new Missing("the topic " + name + " was not created", true);
+            var created = autoTopics.create(name, Map.of(ENABLE, "true", "message.timestamp.type", "CreateTime"));
+            return new Creating(created.thenApply(error -> afterCreation(name, error)));
         }
         var configs = image.configs().of(ResourceType.TOPIC, name);
         if (!Boolean.parseBoolean(configs.getOrDefault(ENABLE, "").trim())) {
@@ -89,5 +94,22 @@ public final class LetterTopics {
         }
         int maxBytes = TopicSettings.of(broker, configs).log().maxMessageBytes();
         return new Found(partition, topic.id(), leader, maxBytes, group.booleanValue(COPY));
+    }
+
+    private static Missing afterCreation(String name, ErrorCode error) {
+        var refusal = "the topic " + name + " was not created (" + error + ")";
+        return switch (error) {
+            case NONE, TOPIC_ALREADY_EXISTS ->
+                new Missing("this broker does not know the topic " + name + " yet", true);
+            case INVALID_TOPIC_EXCEPTION,
+                    INVALID_CONFIG,
+                    INVALID_PARTITIONS,
+                    INVALID_REQUEST,
+                    POLICY_VIOLATION,
+                    TOPIC_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED -> new Missing(refusal, false);
+            // This includes INVALID_REPLICATION_FACTOR, which is the answer while too few brokers run.
+            default -> new Missing(refusal, true);
+        };
     }
 }

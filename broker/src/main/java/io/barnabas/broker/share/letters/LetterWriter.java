@@ -1,12 +1,12 @@
 package io.barnabas.broker.share.letters;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
+import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.PartitionReads;
@@ -21,32 +21,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes dead letters batch by batch, and retries a batch after a retriable error. Only a few batches are in memory at
- * a time: one that has to wait is built again later.
+ * Writes dead letters batch by batch, and retries a batch for as long as its topic is unavailable (decision 82). Only a
+ * few batches are in memory at a time: one that has to wait is built again later.
  */
 public final class LetterWriter implements DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(LetterWriter.class);
 
-    /** Longer than it takes to replace a dead broker. Meanwhile, the start of the share partition cannot move. */
-    private static final long PATIENCE_MS = 30_000;
+    /** A shorter wait is usually a failover, and needs no warning. */
+    private static final long QUIET_MS = 15_000;
 
     private static final long SHORTEST_PAUSE_MS = 10;
-    private static final long LONGEST_PAUSE_MS = 2_000;
+    private static final long LONGEST_PAUSE_MS = 5_000;
     private static final long SAID_AGAIN_MS = 10_000;
-    private static final int MAX_BATCHES = 16;
+    private static final LogRateLimit.Rate WAITS_OF_GROUP = new LogRateLimit.Rate(1, 60_000);
+    private static final LogRateLimit.Rate WAITS_OF_ALL = new LogRateLimit.Rate(10, 6_000);
+    private static final int MAX_FIRST_ATTEMPTS = 16;
+    private static final int MAX_RETRIES = 4;
 
     private final LetterTopics topics;
     private final LetterProducer producer;
     private final Function<ShareKey, Partition> sources;
-    private final Executor readers;
+    private final Turns firstAttempts;
+    /** They have their own turns, so that a topic that does not answer cannot hold up the letters of other groups. */
+    private final Turns retries;
+
     private final Timer timer;
     private final Clock clock;
     private final LogRateLimit warnings;
+    private final LogRateLimit waitWarnings;
     private final LetterCounts counts = new LetterCounts();
-    /** Guarded by this object, like {@link #batches}. */
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-
-    private int batches;
 
     /**
      * Creates a writer, which has no threads or timers of its own.
@@ -64,10 +67,12 @@ public final class LetterWriter implements DeadLetters {
         this.topics = topics;
         this.producer = producer;
         this.sources = sources;
-        this.readers = readers;
+        this.firstAttempts = new Turns(MAX_FIRST_ATTEMPTS, readers);
+        this.retries = new Turns(MAX_RETRIES, readers);
         this.timer = timer;
         this.clock = clock;
         warnings = LogRateLimit.every(SAID_AGAIN_MS, clock::nanoTime);
+        waitWarnings = new LogRateLimit(WAITS_OF_GROUP, WAITS_OF_ALL, clock::nanoTime);
     }
 
     @Override
@@ -76,7 +81,7 @@ public final class LetterWriter implements DeadLetters {
     }
 
     @Override
-    public CompletionStage<Boolean> write(ShareKey source, List<Range> ranges) {
+    public CompletableFuture<Boolean> write(ShareKey source, List<Range> ranges) {
         var partition = sources.apply(source);
         if (partition == null || ranges.isEmpty()) {
             return CompletableFuture.completedFuture(ranges.isEmpty());
@@ -99,30 +104,7 @@ public final class LetterWriter implements DeadLetters {
 
     public void registerMetrics(Telemetry telemetry) {
         telemetry.declare(counts::list);
-        telemetry.source(counts::families);
-    }
-
-    private void inTurn(Runnable attempt) {
-        synchronized (this) {
-            if (batches == MAX_BATCHES) {
-                waiting.add(attempt);
-                return;
-            }
-            batches++;
-        }
-        readers.execute(attempt);
-    }
-
-    private void endTurn() {
-        Runnable next;
-        synchronized (this) {
-            next = waiting.poll();
-            if (next == null) {
-                batches--;
-                return;
-            }
-        }
-        readers.execute(next);
+        telemetry.source(() -> counts.families(clock.steadyMs()));
     }
 
     /** The work for one call of {@link #write}. One step follows the other, on changing threads. */
@@ -143,28 +125,31 @@ public final class LetterWriter implements DeadLetters {
         }
 
         void queue() {
-            inTurn(() -> {
-                var unused = CompletableFuture.completedFuture(this)
-                        .thenCompose(Delivery::attempt)
-                        .whenComplete((nothing, failure) -> {
-                            if (failure != null) {
-                                LOG.error("Writing dead letters for {} failed unexpectedly", source, failure);
-                                giveUp(failure.toString());
-                            }
-                            endTurn();
-                        });
-            });
+            var turns = failingSinceMs == NOT_FAILING ? firstAttempts : retries;
+            turns.add(() -> CompletableFuture.completedFuture(this)
+                    .thenCompose(Delivery::attempt)
+                    .whenComplete((nothing, failure) -> {
+                        if (failure != null) {
+                            LOG.error("Writing dead letters for {} failed unexpectedly", source, failure);
+                            giveUp(failure.toString());
+                        }
+                    }));
         }
 
         private CompletionStage<Void> attempt() {
-            if (!source.leadership().local()) {
+            if (done.isCancelled() || !source.leadership().local()) {
                 // The next leader finds the records in the state "archiving", and writes their letters.
-                done.complete(false);
+                end(false);
                 return CompletableFuture.completedFuture(null);
             }
             var lookup = topics.find(key);
             if (lookup instanceof LetterTopics.Missing missing) {
                 failed(missing.why(), missing.mayPass());
+                return CompletableFuture.completedFuture(null);
+            }
+            if (lookup instanceof LetterTopics.Creating creating) {
+                // This gives up the turn, because the controller may be away.
+                var unused = creating.outcome().thenAccept(missing -> failed(missing.why(), missing.mayPass()));
                 return CompletableFuture.completedFuture(null);
             }
             var to = (LetterTopics.Found) lookup;
@@ -189,7 +174,7 @@ public final class LetterWriter implements DeadLetters {
                             written(batch);
                         } else {
                             counts.failed(key.groupId());
-                            failed(to.partition() + " answered " + error, mayPass(error));
+                            failed(to.partition() + " answered " + error, ErrorCategories.isTemporary(error));
                         }
                     });
         }
@@ -198,24 +183,39 @@ public final class LetterWriter implements DeadLetters {
             counts.written(key.groupId(), batch.count());
             nextOffset = batch.nextOffset();
             failingSinceMs = NOT_FAILING;
+            counts.endWait(this);
             if (letters.countFrom(nextOffset) == 0) {
-                done.complete(true);
+                end(true);
             } else {
                 queue();
             }
         }
 
         private void failed(String why, boolean mayPass) {
+            if (!mayPass) {
+                giveUp(why);
+                return;
+            }
             long nowMs = clock.steadyMs();
             if (failingSinceMs == NOT_FAILING) {
                 failingSinceMs = nowMs;
+                counts.beginWait(this, key.groupId(), nowMs);
             }
             long waitedMs = nowMs - failingSinceMs;
-            if (mayPass && waitedMs < PATIENCE_MS) {
-                timer.schedule(Math.max(SHORTEST_PAUSE_MS, Math.min(LONGEST_PAUSE_MS, waitedMs / 2)), this::queue);
-            } else {
-                giveUp(why);
+            if (waitedMs >= QUIET_MS && waitWarnings.tryTake(key.groupId())) {
+                LOG.warn(
+                        "Share group {} waits for the dead letters of {} of {}, for {} s so far: {}. The group stops in"
+                                + " that partition when it reaches share.partition.max.record.locks. Repair the topic, or"
+                                + " name another one in the group's {}. Without that key, the group goes on without"
+                                + " letters",
+                        key.groupId(),
+                        letters.describeFrom(nextOffset),
+                        source,
+                        waitedMs / 1_000,
+                        why,
+                        LetterTopics.NAME);
             }
+            timer.schedule(Math.max(SHORTEST_PAUSE_MS, Math.min(LONGEST_PAUSE_MS, waitedMs / 2)), this::queue);
         }
 
         private void giveUp(String why) {
@@ -228,21 +228,12 @@ public final class LetterWriter implements DeadLetters {
                         source,
                         why);
             }
-            done.complete(false);
+            end(false);
         }
-    }
 
-    private static boolean mayPass(ErrorCode error) {
-        return switch (error) {
-            case NOT_LEADER_OR_FOLLOWER,
-                    UNKNOWN_TOPIC_OR_PARTITION,
-                    UNKNOWN_TOPIC_ID,
-                    NOT_ENOUGH_REPLICAS,
-                    NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-                    KAFKA_STORAGE_ERROR,
-                    REQUEST_TIMED_OUT,
-                    NETWORK_EXCEPTION -> true;
-            default -> false;
-        };
+        private void end(boolean isWritten) {
+            counts.endWait(this);
+            done.complete(isWritten);
+        }
     }
 }

@@ -177,13 +177,29 @@ final class InFlightRecords {
         tidy();
     }
 
-    /** Forgets all offsets below the start of the log, whatever their state. */
+    /**
+     * Forgets the offsets below the start of the log, whatever their state. Only those that await their letters hold the
+     * start back, and then nothing between them and the log is handed out.
+     */
     void startAtLeastAt(long logStartOffset) {
-        if (logStartOffset > start) {
-            cut(start, logStartOffset - 1).clear();
-            start = logStartOffset;
-            tidy();
+        if (logStartOffset <= start) {
+            return;
         }
+        long next = Math.min(logStartOffset, firstAwaitingLetter());
+        if (next > start) {
+            cut(start, next - 1).clear();
+            start = next;
+        }
+        skip(start, logStartOffset - 1);
+    }
+
+    private long firstAwaitingLetter() {
+        for (var range : ranges) {
+            if (range.state == State.ARCHIVING || range.state == State.LETTERING) {
+                return range.first;
+            }
+        }
+        return NEVER;
     }
 
     /** Whether a member may acknowledge all these offsets, which are ascending. */

@@ -2,6 +2,7 @@ package io.barnabas.broker.share.partition;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -31,7 +32,9 @@ final class StateWriter {
     private final Consumer<ErrorCode> whenWritten;
     private List<Consumer<Outcome>> waiting = new ArrayList<>();
     private boolean writesState;
-    private boolean writesLetters;
+    /** Null unless letters are being written. */
+    private CompletableFuture<Boolean> letters;
+
     private long leaseEndMs = Long.MIN_VALUE;
 
     /**
@@ -59,7 +62,7 @@ final class StateWriter {
     }
 
     boolean isWriting() {
-        return writesState || writesLetters;
+        return writesState || letters != null;
     }
 
     boolean holdsLease(long nowMs) {
@@ -77,7 +80,7 @@ final class StateWriter {
      * @param pauses whether a write has just failed, so that only a waiting request is worth another
      */
     void write(int leaderEpoch, ShareRules rules, boolean pauses, long nowMs) {
-        if (!writesLetters) {
+        if (letters == null) {
             writeLetters(rules);
         }
         if (writesState || (waiting.isEmpty() && (pauses || !window.hasChanges()))) {
@@ -114,18 +117,21 @@ final class StateWriter {
             window.endLetters();
             return;
         }
-        writesLetters = true;
-        var unused = surroundings.letters().write(key, due).thenRun(() -> worker.execute(this::lettersWritten));
+        letters = surroundings.letters().write(key, due);
+        var unused = letters.thenRun(() -> worker.execute(this::lettersWritten));
     }
 
     private void lettersWritten() {
-        writesLetters = false;
+        letters = null;
         window.endLetters();
         whenWritten.accept(ErrorCode.NONE);
     }
 
-    /** Refuses the requests whose write has not begun. */
+    /** Refuses the requests whose write has not begun, and leaves the letters to whoever loads the state next. */
     void abandon(ErrorCode error) {
+        if (letters != null) {
+            letters.cancel(false);
+        }
         waiting.forEach(answer -> answer.accept(new Outcome(error, error.message())));
         waiting.clear();
     }

@@ -253,8 +253,13 @@ final class OffsetModel {
     }
 
     void startAtLeastAt(long offset) {
-        start = Math.max(start, offset);
+        while (start < offset && at(start).state != StateBatch.ARCHIVING) {
+            start++;
+        }
         end = Math.max(end, start);
+        for (long deleted = start; deleted < offset; deleted++) {
+            skip(deleted);
+        }
         moveStart();
     }
 

@@ -248,6 +248,34 @@ class SharePartitionTest {
     }
 
     @Test
+    void recordsThatAreDeletedWhileTheyWaitStillGetTheirLetters() {
+        rig.hasDeadLetters = true;
+        rig.produce(10).produce(10).produce(10).load(0, stored(0, 3, StateBatch.ARCHIVING, 5));
+        rig.fetch("a", 6);
+        var rejected = rig.acknowledge("a", 4, 5, REJECT);
+        rig.endWrite(ErrorCode.NONE);
+        assertEquals(ErrorCode.NONE, rejected.getNow(null));
+
+        rig.deleteRecords(20);
+        assertEquals(0, rig.endWrite(ErrorCode.NONE).startOffset());
+        assertEquals("20-29x1", rig.fetch("b", 10));
+        rig.endLetters();
+        assertEquals(List.of(new DeadLetters.Range(4, 5, 1, DeadLetters.Cause.REJECTED)), rig.letters);
+        assertEquals(4, rig.endWrite(ErrorCode.NONE).startOffset());
+        rig.endLetters();
+        assertEquals(20, rig.endWrite(ErrorCode.NONE).startOffset());
+    }
+
+    @Test
+    void aFormerLeaderStopsTryingToWriteLetters() {
+        rig.hasDeadLetters = true;
+        rig.produce(10).load(0, stored(0, 3, StateBatch.ARCHIVING, 5));
+        rig.lead(2, false);
+        assertTrue(rig.lettersWritten.isCancelled());
+        assertTrue(rig.writes.isEmpty());
+    }
+
+    @Test
     void nothingIsHandedOutBeforeTheChosenStartIsStored() {
         rig.produce(10).load(-1);
         rig.produce(5);

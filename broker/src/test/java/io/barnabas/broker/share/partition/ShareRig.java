@@ -54,6 +54,7 @@ final class ShareRig implements AutoCloseable {
     final SharePartitions shares;
     SharePartition share;
     List<DeadLetters.Range> letters;
+    CompletableFuture<Boolean> lettersWritten;
     boolean hasDeadLetters;
     ErrorCode readError = ErrorCode.NONE;
     long nowMs = System.currentTimeMillis();
@@ -61,7 +62,6 @@ final class ShareRig implements AutoCloseable {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final LogStore logs;
     private final Partitions partitions;
-    private final CompletableFuture<Boolean> lettersWritten = new CompletableFuture<>();
     private long storedStart;
     private List<StateBatch> stored;
 
@@ -282,7 +282,8 @@ final class ShareRig implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<Boolean> write(ShareKey source, List<DeadLetters.Range> ranges) {
+        public CompletableFuture<Boolean> write(ShareKey source, List<DeadLetters.Range> ranges) {
+            lettersWritten = new CompletableFuture<>();
             letters = ranges;
             return lettersWritten;
         }
