@@ -12,6 +12,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.channel.LocalControllerChannel;
 import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
+import io.barnabas.broker.controlplane.quorum.LockedOutNodes;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
@@ -84,6 +85,7 @@ final class ControllerHandlers {
             SettingsConfirmation settings,
             ChangePolicies policies,
             Quorum quorum,
+            LockedOutNodes lockedOut,
             Cluster cluster,
             QuorumMember self,
             Clock clock,
@@ -131,7 +133,7 @@ final class ControllerHandlers {
         handlers.add(new AlterTierHandler(call(controller::alterTier)));
         handlers.add(new AlterBackupHandler(call(controller::alterBackup)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
-        handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
+        handlers.add(new BalanceReportHandler(balance::describe, quorum::roll, lockedOut::among));
         handlers.add(new AlterMoveJobHandler((context, request) -> controller.alterMoveJob(
                 request, clock.nowMs(), context.principal().text())));
         handlers.add(new DescribeMoveJobHandler(call(balance::describeJob)));

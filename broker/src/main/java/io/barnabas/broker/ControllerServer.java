@@ -27,6 +27,7 @@ import io.barnabas.broker.controlplane.quorum.ConnectedNodes;
 import io.barnabas.broker.controlplane.quorum.ControllerAddresses;
 import io.barnabas.broker.controlplane.quorum.FirstQuorum;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
+import io.barnabas.broker.controlplane.quorum.LockedOutNodes;
 import io.barnabas.broker.controlplane.quorum.MetadataFeed;
 import io.barnabas.broker.controlplane.quorum.MetadataFollower;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
@@ -60,6 +61,7 @@ import io.barnabas.broker.web.Site;
 import io.barnabas.broker.web.WebPageEntrance;
 import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.controller.CommittedMetadata;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.metadata.quorum.RaftTransport;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
@@ -84,6 +86,7 @@ final class ControllerServer implements ControlPlane {
     private final LoopProbe probe;
     private final NetworkServer network;
     private final BoundListeners listeners;
+    private final LockedOutNodes lockedOut = new LockedOutNodes(this::history);
     private PeerSettings peerSettings;
     private ControllerAddresses addresses;
     private MetadataNode node;
@@ -139,7 +142,7 @@ final class ControllerServer implements ControlPlane {
                         config.nodeId(),
                         identity.metadataDirId(),
                         areFixed ? voters.keySet() : Set.of(),
-                        new VoterHistories(() -> node.metadata().image().history(), Clock.SYSTEM),
+                        new VoterHistories(this::history, lockedOut, Clock.SYSTEM),
                         timer);
         var first = areFixed && transport != null
                 ? new FirstQuorum(config.nodeId(), voters.keySet(), transport, toVoters, timer)
@@ -165,6 +168,7 @@ final class ControllerServer implements ControlPlane {
                 settings,
                 parts.add(new ChangePolicies(config, timer)),
                 node.quorum(),
+                lockedOut,
                 cluster,
                 self,
                 Clock.SYSTEM,
@@ -190,7 +194,7 @@ final class ControllerServer implements ControlPlane {
                 () -> isWithoutLeader() ? follower.leaderId() : node.leaderId(),
                 local,
                 parts.add(connect()),
-                () -> node.metadata().image().history(),
+                this::history,
                 timer,
                 Clock.SYSTEM);
         channel = transport == null ? local : active;
@@ -247,6 +251,7 @@ final class ControllerServer implements ControlPlane {
         var feed = new MetadataFeed(
                 node.metadata(),
                 node::lead,
+                lockedOut,
                 clusterId,
                 listener -> addresses.ofVoters(self, node.voters(), listener),
                 timer,
@@ -276,6 +281,10 @@ final class ControllerServer implements ControlPlane {
     private SortedMap<Integer, HostPort> addresses(QuorumMember self) {
         return addresses.ofVoters(
                 self, node.voters(), config.controllerListenerNames().get(0));
+    }
+
+    private MetadataHistory history() {
+        return node.metadata().image().history();
     }
 
     private boolean isWithoutLeader() {

@@ -8,6 +8,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
+import io.barnabas.broker.controlplane.quorum.LockedOutNodes;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
@@ -90,6 +91,7 @@ public final class InProcessController {
                 settings,
                 new ChangePolicies(config, timer),
                 quorum,
+                new LockedOutNodes(() -> metadata.image().history()),
                 cluster,
                 self,
                 clock,

@@ -141,7 +141,7 @@ class LostVotersIT {
         nodes.start(1, 2);
         nodes.launch(SURVIVOR);
 
-        await("the refusal", () -> !log.lines("\"Lost metadata\" in docs/guides/recover.md")
+        await("the refusal", () -> !log.lines("\"A voter is locked out\" in docs/guides/recover.md")
                 .isEmpty());
         for (int i = 0; i < 30; i++) {
             nodes.create("other" + i, 1);

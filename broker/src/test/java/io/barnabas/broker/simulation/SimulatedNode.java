@@ -26,6 +26,7 @@ import io.barnabas.broker.controlplane.channel.LocalControllerChannel;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.broker.controlplane.quorum.BrokerWatch;
 import io.barnabas.broker.controlplane.quorum.ControllerAddresses;
+import io.barnabas.broker.controlplane.quorum.LockedOutNodes;
 import io.barnabas.broker.controlplane.quorum.MetadataFeed;
 import io.barnabas.broker.controlplane.quorum.MetadataFollower;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
@@ -114,6 +115,7 @@ final class SimulatedNode {
         var feed = new MetadataFeed(
                 metadata,
                 () -> lead,
+                new LockedOutNodes(() -> metadata.image().history()),
                 process.network().clusterId(),
                 listener -> controllers(config),
                 process.timer(),

@@ -23,7 +23,7 @@ record CommittedEntries(FileRaftLog log, LongSupplier committedIndex, LongSuppli
                     .getTerm();
             if (own != 0 && own != theirs) {
                 throw new ForeignQuorumException("the leader lacks metadata that this node has committed, so it was"
-                        + " restored from a backup. This node keeps its files. See \"Lost metadata\" in"
+                        + " restored from a backup. This node keeps its files. See \"A voter is locked out\" in"
                         + " docs/guides/recover.md.");
             }
         }

@@ -39,7 +39,7 @@ public record NodeReportAdmin(Client client) {
         return report.rebalances();
     }
 
-    /** What the active controller says about the automatic balance. */
+    /** What the active controller says about the automatic balance, and about voters that are locked out. */
     public NodeReportResponse balance() {
         return client.ask(new NodeReportRequest().onlyBalance(true));
     }

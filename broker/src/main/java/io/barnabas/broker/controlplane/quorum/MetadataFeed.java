@@ -35,6 +35,7 @@ public final class MetadataFeed {
 
     private final CommittedMetadata metadata;
     private final Supplier<Lead> lead;
+    private final LockedOutNodes lockedOut;
     private final String clusterId;
     private final Function<String, SortedMap<Integer, HostPort>> controllers;
     private final Timer timer;
@@ -55,12 +56,14 @@ public final class MetadataFeed {
     public MetadataFeed(
             CommittedMetadata metadata,
             Supplier<Lead> lead,
+            LockedOutNodes lockedOut,
             String clusterId,
             Function<String, SortedMap<Integer, HostPort>> controllers,
             Timer timer,
             Executor encoder) {
         this.metadata = metadata;
         this.lead = lead;
+        this.lockedOut = lockedOut;
         this.clusterId = clusterId;
         this.controllers = controllers;
         this.timer = timer;
@@ -80,6 +83,7 @@ public final class MetadataFeed {
                     .errorCode(ErrorCode.INCONSISTENT_CLUSTER_ID.code())
                     .clusterId(clusterId));
         }
+        lockedOut.heard(request.nodeId(), positionOf(request));
         return changes(request).thenApply(response -> withAddresses(response, context.listenerName()));
     }
 
@@ -95,8 +99,11 @@ public final class MetadataFeed {
     }
 
     private static boolean isOfOtherHistory(MetadataFeedRequest request, MetadataHistory history) {
-        return !request.historyEra().isEmpty()
-                && history.contradicts(new MetadataHistory.Position(request.historyEra(), request.lastIndex()));
+        return !request.historyEra().isEmpty() && history.contradicts(positionOf(request));
+    }
+
+    private static MetadataHistory.Position positionOf(MetadataFeedRequest request) {
+        return new MetadataHistory.Position(request.historyEra(), request.lastIndex());
     }
 
     /** A request that waits for new metadata. */

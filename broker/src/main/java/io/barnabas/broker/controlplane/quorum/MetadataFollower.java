@@ -182,7 +182,9 @@ public final class MetadataFollower {
         var finding = "The metadata of the controller at " + address + " has another history: it does not contain "
                 + metadata.image().history().position() + ", which this node has. The controller was formatted again,"
                 + " restored from a backup, or belongs to a copy of this cluster. No records were deleted. Give the"
-                + " controller its newest volume back, or see \"Lost metadata\" in docs/guides/recover.md";
+                + " controller its newest volume back, or see \"Lost metadata\" in docs/guides/recover.md. If this node"
+                + " is a voter, it may have records that the others lack: keep its disk, and see \"A voter is locked"
+                + " out\" there";
         if (response.leaderId() != NOBODY && !activeInOtherHistory.add(address)) {
             LOG.error("This node must stop, because no controller of its own history is active. {}", finding);
             leaderId = NOBODY;

@@ -77,6 +77,7 @@ public final class PeerRaftTransport implements RaftTransport {
         var request = new RaftMessageRequest()
                 .historyEra(position.era())
                 .historyIndex(position.index())
+                .refusedEra(histories.refusedEraOf(to))
                 .clusterId(clusterId)
                 .nodeId(nodeId)
                 .directoryId(directoryId)
@@ -140,8 +141,8 @@ public final class PeerRaftTransport implements RaftTransport {
         if (stranger != null) {
             return refused(context, request, stranger);
         }
-        var objection =
-                histories.objection(request.nodeId(), new Position(request.historyEra(), request.historyIndex()));
+        var objection = histories.objection(
+                request.nodeId(), new Position(request.historyEra(), request.historyIndex()), request.refusedEra());
         if (objection != null) {
             return refused(context, request, objection);
         }

@@ -17,6 +17,7 @@ public final class VoterHistories {
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<MetadataHistory> history;
+    private final LockedOutNodes lockedOut;
     private final Clock clock;
     /** The last voter with metadata that this one heard of while it had none itself; null if there is none. */
     private volatile Heard heard;
@@ -24,13 +25,29 @@ public final class VoterHistories {
     private record Heard(int nodeId, long atNanos) {}
 
     /** @param history of the committed metadata of this node */
-    public VoterHistories(Supplier<MetadataHistory> history, Clock clock) {
+    public VoterHistories(Supplier<MetadataHistory> history, LockedOutNodes lockedOut, Clock clock) {
         this.history = history;
+        this.lockedOut = lockedOut;
         this.clock = clock;
     }
 
     Position position() {
         return history.get().position();
+    }
+
+    /** The era of a voter that was found to have another history; empty for any other. That voter may not know it. */
+    String refusedEraOf(int nodeId) {
+        return lockedOut
+                .positionOf(nodeId)
+                .filter(history.get()::contradicts)
+                .map(Position::era)
+                .orElse("");
+    }
+
+    /** Like the other {@code objection}, for a voter that has sent the result of its {@link #refusedEraOf}. */
+    String objection(int nodeId, Position theirs, String refusedEra) {
+        var objection = objection(nodeId, theirs);
+        return objection == null && refusedEra.equals(position().era()) ? otherHistory(nodeId) : objection;
     }
 
     /**
@@ -39,16 +56,22 @@ public final class VoterHistories {
      * @param theirs has a negative index if the other node's release does not send its position
      */
     String objection(int nodeId, Position theirs) {
+        lockedOut.heard(nodeId, theirs);
         if (theirs.index() < 0) {
             return null;
         }
         var own = history.get();
         if (own.contradicts(theirs)) {
-            return "the metadata of node " + nodeId + " has another history than that of this node. One of them was"
-                    + " formatted again or restored from a backup. Both keep their files. Give the wrong one its newest"
-                    + " volume back, or an empty one: see \"Lost metadata\" in docs/guides/recover.md.";
+            return otherHistory(nodeId);
         }
         return own.position().index() == 0 ? objectionToNewCluster(nodeId, theirs) : null;
+    }
+
+    private static String otherHistory(int nodeId) {
+        return "the metadata of node " + nodeId + " has another history than that of this node. A voter was"
+                + " formatted again, or has returned with an old copy of its disk. The side without a majority is"
+                + " locked out, although it may have records that the other lacks. Both keep their files. Before"
+                + " you empty a disk or elect leaders, see \"A voter is locked out\" in docs/guides/recover.md.";
     }
 
     private String objectionToNewCluster(int nodeId, Position theirs) {

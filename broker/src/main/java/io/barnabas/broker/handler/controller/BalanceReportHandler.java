@@ -1,8 +1,10 @@
 package io.barnabas.broker.handler.controller;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -18,21 +20,27 @@ import io.barnabas.protocol.message.NodeReportResponse;
 
 /**
  * API 1003 · NodeReport · v0 on a controller. Tells a broker what the automatic balance is doing, for the web page. Tells
- * {@code cluster status} the voters, also while no controller is active.
+ * {@code cluster status} the voters, also while no controller is active, and those that are locked out.
  */
 public final class BalanceReportHandler extends AbstractHandler<NodeReportRequest> {
     private final Supplier<NodeReportResponse> balance;
     private final Supplier<VoterRoll> voters;
+    private final UnaryOperator<List<Integer>> lockedOut;
 
-    public BalanceReportHandler(Supplier<NodeReportResponse> balance, Supplier<VoterRoll> voters) {
+    /** @param lockedOut selects the voters whose metadata has another history */
+    public BalanceReportHandler(
+            Supplier<NodeReportResponse> balance, Supplier<VoterRoll> voters, UnaryOperator<List<Integer>> lockedOut) {
         super(ApiKey.NODE_REPORT, Access.cluster(AclOperation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.balance = balance;
         this.voters = voters;
+        this.lockedOut = lockedOut;
     }
 
     @Override
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
-        return CompletableFuture.completedFuture(request.onlyVoters() ? report(voters.get()) : balance.get());
+        var roll = voters.get();
+        return CompletableFuture.completedFuture(
+                request.onlyVoters() ? report(roll) : balance.get().lockedOutVoters(lockedOut.apply(roll.voters())));
     }
 
     private static NodeReportResponse report(VoterRoll roll) {

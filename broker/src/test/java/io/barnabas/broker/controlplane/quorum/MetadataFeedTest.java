@@ -80,6 +80,7 @@ class MetadataFeedTest {
         private final MetadataFeed feed = new MetadataFeed(
                 node.metadata(),
                 node::lead,
+                new LockedOutNodes(() -> node.metadata().image().history()),
                 CLUSTER,
                 listener -> new TreeMap<>(
                         Map.of(1, new HostPort("a", 1), 2, new HostPort("b", 1), 3, new HostPort("c", 1))),

@@ -23,7 +23,8 @@ class PeerRaftTransportTest {
             1,
             Uuid.ZERO,
             Set.of(1, 2, 3),
-            new VoterHistories(MetadataImage.EMPTY::history, Clock.SYSTEM),
+            new VoterHistories(
+                    MetadataImage.EMPTY::history, new LockedOutNodes(MetadataImage.EMPTY::history), Clock.SYSTEM),
             null);
     private final RequestContext context = new RequestContext(
             new Connection(1, "CONTROLLER", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL),

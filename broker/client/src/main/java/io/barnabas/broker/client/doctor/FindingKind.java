@@ -5,6 +5,7 @@ import java.util.Locale;
 /** What the doctor can find. Findings of one severity are listed in this order, causes before their effects. */
 public enum FindingKind {
     NO_CONTROLLER,
+    VOTER_LOCKED_OUT,
     ADDRESS_UNREACHABLE,
     NODE_DOWN,
     NODE_FENCED,

@@ -12,7 +12,12 @@ record NodeFindings(ClusterSnapshot cluster) {
         } else {
             findings.addAll(votersAway());
         }
+        var lockedOut = cluster.quorum().lockedOut();
+        lockedOut.ids().forEach(voter -> findings.add(lockedOut(voter)));
         for (var broker : cluster.brokers().values()) {
+            if (lockedOut.contains(broker.id())) {
+                continue;
+            }
             switch (broker.state()) {
                 case UP -> {}
                 case FENCED -> findings.add(fenced(broker));
@@ -62,11 +67,25 @@ record NodeFindings(ClusterSnapshot cluster) {
                                 "If their disks are lost, see \"Most controllers are lost\" in docs/guides/recover.md.")));
     }
 
+    private static Finding lockedOut(int voter) {
+        return new Finding(
+                FindingKind.VOTER_LOCKED_OUT,
+                Severity.CRITICAL,
+                LockedOutVoters.summary(voter),
+                List.of(Integer.toString(voter)),
+                List.of(LockedOutVoters.cause(voter)),
+                List.of(
+                        Remedy.byHand(LockedOutVoters.wayToKeep(voter)),
+                        Remedy.byHand(LockedOutVoters.wayToGiveUp(voter))));
+    }
+
     private List<Finding> votersAway() {
         var quorum = cluster.quorum();
         var findings = new ArrayList<Finding>();
         for (int voter : quorum.voters()) {
-            if (quorum.silent().contains(voter) && !isBrokerDown(voter)) {
+            if (quorum.silent().contains(voter)
+                    && !isBrokerDown(voter)
+                    && !quorum.lockedOut().contains(voter)) {
                 findings.add(warning(
                         FindingKind.VOTER_AWAY,
                         voter,

@@ -56,17 +56,25 @@ record PartitionFindings(ClusterSnapshot cluster) {
         if (condition == PartitionCondition.OFFLINE) {
             evidence.add("This does not mean that records are lost: they return with the nodes and their disks.");
         }
-        var remedies = repairs(partitions);
-        if (!cluster.quorum().isLost()) {
-            remedies.addAll(lastResorts);
-        }
         return new Finding(
                 kind,
                 severity,
                 condition.sentence(names),
                 names.stream().map(TopicPartition::toString).toList(),
                 evidence,
-                remedies);
+                remedies(partitions, lastResorts));
+    }
+
+    private List<Remedy> remedies(List<PartitionFacts> partitions, List<Remedy> lastResorts) {
+        var lockedOut = cluster.quorum().lockedOut();
+        if (partitions.stream().anyMatch(partition -> lockedOut.containsAny(partition.replicas()))) {
+            return List.of(Remedy.byHand("First end the lock-out of " + Phrases.nodes(lockedOut.ids()) + "."));
+        }
+        var remedies = repairs(partitions);
+        if (!cluster.quorum().isLost()) {
+            remedies.addAll(lastResorts);
+        }
+        return remedies;
     }
 
     private String evidence(PartitionFacts partition) {

@@ -13,11 +13,16 @@ import io.barnabas.protocol.message.DescribeQuorumResponse.ReplicaState;
  * @param silent the voters that do not answer the active controller
  * @param refusing the voters that do not vote until they have caught up
  */
-public record QuorumFacts(boolean isLost, List<Integer> voters, List<Integer> silent, List<Integer> refusing) {
+public record QuorumFacts(
+        boolean isLost, List<Integer> voters, List<Integer> silent, List<Integer> refusing, LockedOutVoters lockedOut) {
     /** A voter that has not fetched metadata for this long does not work. */
     public static final long SILENCE_MS = 5_000;
 
     static final QuorumFacts UNKNOWN = new QuorumFacts(false, List.of(), List.of(), List.of());
+
+    public QuorumFacts(boolean isLost, List<Integer> voters, List<Integer> silent, List<Integer> refusing) {
+        this(isLost, voters, silent, refusing, LockedOutVoters.NONE);
+    }
 
     public static List<Integer> silentVoters(DescribeQuorumResponse.PartitionData state) {
         long sinceMs = controllerTimeMs(state) - SILENCE_MS;

@@ -57,9 +57,10 @@ record QuorumReader(Client client, Consumer<Unchecked> unchecked) {
                 .count();
         var refusing =
                 QuorumFacts.areVotesInDoubt(state) ? requiredVoters(answering).refusing() : List.<Integer>of();
+        var silentVoters = QuorumFacts.silentVoters(state);
+        var lockedOut = silent.isEmpty() && silentVoters.isEmpty() ? LockedOutVoters.NONE : lockedOut();
         // A controller calls itself active for a moment after it has lost its majority.
-        return new Result(
-                new QuorumFacts(2 * dead >= voters.size(), voters, QuorumFacts.silentVoters(state), refusing), alive);
+        return new Result(new QuorumFacts(2 * dead >= voters.size(), voters, silentVoters, refusing, lockedOut), alive);
     }
 
     private DescribeQuorumResponse.PartitionData describe() {
@@ -72,6 +73,15 @@ record QuorumReader(Client client, Consumer<Unchecked> unchecked) {
                 .filter(node -> among.contains(node.replicaId()) && node.lastFetchTimestamp() > timeMs)
                 .map(ReplicaState::replicaId)
                 .collect(Collectors.toSet());
+    }
+
+    private LockedOutVoters lockedOut() {
+        try {
+            return LockedOutVoters.ask(client);
+        } catch (ApiException e) {
+            unchecked.accept(new Unchecked("voters", e.getMessage()));
+            return LockedOutVoters.NONE;
+        }
     }
 
     private RequiredVoters requiredVoters(Set<Integer> answering) {

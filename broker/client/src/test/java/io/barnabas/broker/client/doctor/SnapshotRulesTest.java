@@ -79,6 +79,20 @@ class SnapshotRulesTest {
     }
 
     @Test
+    void nothingSuggestsToGoOnWithoutAVoterThatIsLockedOut() {
+        var quorum = new QuorumFacts(false, ALL, List.of(3), List.of(), new LockedOutVoters(List.of(3)));
+        var waiting = new PartitionFacts(new TopicPartition("t", 0), -1, ALL, List.of(), List.of(3), List.of(), 2);
+        var found = findings(quorum, BrokerFacts.State.DOWN, waiting);
+        assertEquals("voter-locked-out partition-offline", kinds(found));
+        assertEquals(
+                List.of(),
+                found.stream()
+                        .flatMap(finding -> finding.remedies().stream())
+                        .flatMap(remedy -> remedy.words().stream())
+                        .toList());
+    }
+
+    @Test
     void aRemovalThatWouldBeRefusedIsNotSuggested() {
         var oneVoter = new QuorumFacts(false, List.of(1), List.of(), List.of());
         var down = BrokerFacts.State.DOWN;

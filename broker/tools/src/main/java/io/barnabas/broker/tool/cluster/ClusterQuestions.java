@@ -19,6 +19,7 @@ import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.broker.client.doctor.MovingPartitions;
 import io.barnabas.broker.client.doctor.QuorumFacts;
 import io.barnabas.broker.client.doctor.RequiredVoters;
@@ -172,6 +173,7 @@ final class ClusterQuestions {
                     .map(node -> addresses.get(node.id()));
             electorate = electorate(platform, answering.toList(), security);
         }
+        boolean areAllUp = silent.isEmpty() && nodes.stream().allMatch(node -> node.status() == ClusterState.Status.UP);
         var partitions = partitions(metadata.topics(), minInsync, ends);
         return new ClusterState(
                 nodes,
@@ -179,8 +181,18 @@ final class ClusterQuestions {
                 voters.isEmpty() ? electorate.voters() : voters,
                 silent,
                 electorate.refusing(),
+                controller < 0 || areAllUp ? LockedOutVoters.NONE : lockedOut(address),
                 controller < 0 ? partitions : withMoves(partitions, broker),
                 controller < 0 ? List.of() : leaderless(metadata.topics(), broker));
+    }
+
+    private LockedOutVoters lockedOut(HostPort address) {
+        try (var broker = client(address, CONTROLLER_MS)) {
+            return LockedOutVoters.ask(broker);
+        } catch (ApiException noAnswer) {
+            // The report still says that the voter does not answer, and "cluster elect" asks again.
+            return LockedOutVoters.NONE;
+        }
     }
 
     private static List<ClusterState.Partition> withMoves(List<ClusterState.Partition> partitions, Client broker) {

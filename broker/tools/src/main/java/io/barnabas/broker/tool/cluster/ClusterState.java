@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.broker.client.doctor.MovingPartitions;
 import io.barnabas.broker.client.doctor.PartitionCondition;
 import io.barnabas.broker.client.doctor.PartitionFacts;
@@ -33,6 +34,7 @@ record ClusterState(
         List<Integer> voters,
         List<Integer> silentVoters,
         List<Integer> refusingVoters,
+        LockedOutVoters lockedOut,
         List<Partition> partitions,
         List<LeaderlessPartition> leaderless) {
     private static final int MOST_SHOWN = 5;
@@ -45,7 +47,7 @@ record ClusterState(
             List<Integer> voters,
             List<Integer> silentVoters,
             List<Partition> partitions) {
-        this(nodes, controllerId, voters, silentVoters, List.of(), partitions, List.of());
+        this(nodes, controllerId, voters, silentVoters, List.of(), LockedOutVoters.NONE, partitions, List.of());
     }
 
     /**
@@ -150,6 +152,7 @@ record ClusterState(
         return controllerId >= 0
                 && silentVoters.isEmpty()
                 && refusingVoters.isEmpty()
+                && lockedOut.isEmpty()
                 && nodes.stream().allMatch(Node::works)
                 && partitions.stream().allMatch(partition -> condition(partition) == PartitionCondition.HEALTHY);
     }
@@ -166,6 +169,9 @@ record ClusterState(
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("There is no node " + id + ". The nodes are "
                         + inWords(nodes.stream().map(Node::id).toList(), "and") + "."));
+        if (!lockedOut.isEmpty()) {
+            return Optional.of(String.join("\n", lockedOut.sentences()));
+        }
         if (node.status() == Status.DOWN) {
             return Optional.of("Node " + id + " does not answer"
                     + (node.age() == null ? ". Start it." : ", but its process runs."));
@@ -244,8 +250,9 @@ record ClusterState(
         nodes.forEach(node -> addRow(node, table));
         var lines = new ArrayList<>(table.lines());
         lines.add("");
+        lines.addAll(lockedOut.sentences());
         nodes.stream()
-                .filter(node -> node.status() == Status.DOWN)
+                .filter(node -> node.status() == Status.DOWN && !lockedOut.contains(node.id()))
                 .forEach(node -> lines.add("Node " + node.id() + " does not answer."));
         for (var node : nodes) {
             for (var dir : node.failedDirs()) {
@@ -266,10 +273,10 @@ record ClusterState(
         }
         lines.addAll(new RequiredVoters(voters, refusingVoters).sentences(controllerId >= 0));
         silentVoters.stream()
-                .filter(voter -> nodes.stream().noneMatch(node -> node.id() == voter && node.status() == Status.DOWN))
+                .filter(voter -> !isDown(voter) && !lockedOut.contains(voter))
                 .forEach(voter -> lines.add("Controller " + voter + " does not answer the active controller."));
         lines.addAll(partitionLines());
-        lines.addAll(LeaderlessPartition.advice(leaderless, where));
+        lines.addAll(LeaderlessPartition.advice(leaderless, lockedOut, where));
         lines.addAll(advice(where));
         return lines;
     }
@@ -344,6 +351,8 @@ record ClusterState(
                 silentVoters,
                 "refusingVoters",
                 refusingVoters,
+                "lockedOutVoters",
+                lockedOut.ids(),
                 "leaderless",
                 leaderless.stream().map(LeaderlessPartition::facts).toList(),
                 "offline",
@@ -370,10 +379,13 @@ record ClusterState(
         boolean isDown = node.status() == Status.DOWN;
         // Without a controller, nobody has moved the leaders away from a node that has failed.
         boolean isKnown = !isDown || controllerId >= 0;
+        var state = lockedOut.contains(node.id())
+                ? "locked out"
+                : node.status().name().toLowerCase(Locale.ROOT);
         table.row(
                 node.id(),
                 node.address(),
-                node.status().name().toLowerCase(Locale.ROOT) + (node.id() == controllerId ? ", controller" : ""),
+                state + (node.id() == controllerId ? ", controller" : ""),
                 isKnown ? leads : null,
                 isKnown ? inSync + "/" + own.size() : null,
                 isDown ? null : lag,
@@ -395,6 +407,9 @@ record ClusterState(
     }
 
     private List<String> advice(String where) {
+        if (!lockedOut.isEmpty()) {
+            return List.of();
+        }
         if (!isWhole()) {
             var lines = new ArrayList<String>();
             nodes.stream()

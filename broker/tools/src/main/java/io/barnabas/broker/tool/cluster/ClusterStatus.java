@@ -159,6 +159,6 @@ record ClusterStatus(
     }
 
     private boolean mayGetBetter(ClusterState state) {
-        return node.isEmpty() ? !state.isWhole() : state.mustWaitForOthers(node.get());
+        return state.lockedOut().isEmpty() && (node.isEmpty() ? !state.isWhole() : state.mustWaitForOthers(node.get()));
     }
 }

@@ -11,6 +11,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.admin.PartitionLeaders;
 import io.barnabas.broker.client.admin.TopicAdmin;
+import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
@@ -42,7 +43,12 @@ final class ElectAction {
             return new PreferredElection(topics(call)).run(call) ? 0 : SOME_LEFT;
         }
         var report = call.report();
-        var canGoOn = LeaderlessPartition.among(topics(call), call.client()).stream()
+        var leaderless = LeaderlessPartition.among(topics(call), call.client());
+        var lockedOut = leaderless.isEmpty() ? LockedOutVoters.NONE : LockedOutVoters.ask(call.client());
+        if (lockedOut.containsAny(givenUp)) {
+            throw new CommandRefusedException("Nothing was changed.\n" + String.join("\n", lockedOut.sentences()));
+        }
+        var canGoOn = leaderless.stream()
                 .collect(Collectors.partitioningBy(
                         partition -> partition.hasLiveReplica() && givenUp.containsAll(partition.away())));
         var chosen = canGoOn.get(true);
@@ -56,7 +62,9 @@ final class ElectAction {
             carryOut(chosen, call);
         }
         var where = call.clusterOptions().stream().map(word -> " " + ShellWords.quote(word));
-        LeaderlessPartition.advice(others, where.collect(Collectors.joining())).forEach(report::note);
+        lockedOut.sentences().forEach(report::note);
+        LeaderlessPartition.advice(others, lockedOut, where.collect(Collectors.joining()))
+                .forEach(report::note);
         return others.isEmpty() ? 0 : SOME_LEFT;
     }
 

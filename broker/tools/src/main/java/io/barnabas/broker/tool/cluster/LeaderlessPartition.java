@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.admin.TopicAdmin;
+import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse;
 import io.barnabas.protocol.message.MetadataResponse;
@@ -57,10 +58,10 @@ record LeaderlessPartition(TopicPartition name, List<Integer> away, List<Integer
      *
      * @param where the options with which a suggested command finds the cluster
      */
-    static List<String> advice(List<LeaderlessPartition> partitions, String where) {
+    static List<String> advice(List<LeaderlessPartition> partitions, LockedOutVoters lockedOut, String where) {
         var groups = partitions.stream()
                 .collect(Collectors.groupingBy(
-                        partition -> partition.awaited() + partition.remedy(where),
+                        partition -> partition.awaited() + partition.remedy(lockedOut, where),
                         LinkedHashMap::new,
                         Collectors.toList()));
         var lines = new ArrayList<String>();
@@ -80,7 +81,10 @@ record LeaderlessPartition(TopicPartition name, List<Integer> away, List<Integer
                 : "node " + join(complete, " or node ") + ", which had all committed records.";
     }
 
-    private String remedy(String where) {
+    private String remedy(LockedOutVoters lockedOut, String where) {
+        if (lockedOut.containsAny(away)) {
+            return " First end the lock-out.";
+        }
         if (!hasLiveReplica) {
             return " No running node has a replica. Start one, with an empty disk only if its own is lost.";
         }

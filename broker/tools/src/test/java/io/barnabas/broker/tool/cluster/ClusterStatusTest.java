@@ -10,12 +10,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HurriedClock;
+import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -88,15 +91,43 @@ class ClusterStatusTest {
     @Test
     void noOtherNodeRestartsWhileAVoterDoesNotVote() throws Exception {
         var whole = state(ALL, ALL);
-        var state = new ClusterState(whole.nodes(), 1, ALL, List.of(), List.of(3), whole.partitions(), List.of());
+        var state = new ClusterState(
+                whole.nodes(), 1, ALL, List.of(), List.of(3), LockedOutVoters.NONE, whole.partitions(), List.of());
         assertEquals(2, status(Optional.of(1), false, false).show(() -> state));
         assertEquals("Do not restart node 1 now: controller 3 does not vote yet.\n", out.toString(UTF_8));
     }
 
     @Test
+    void aVoterThatIsLockedOutIsNeitherAwaitedNorCalledDownNorGivenUp() throws Exception {
+        var waiting = new LeaderlessPartition(new TopicPartition("t", 0), List.of(1), List.of(1), true);
+        var state = new ClusterState(
+                withNodeOneDown(null).nodes(),
+                2,
+                ALL,
+                List.of(1),
+                List.of(),
+                new LockedOutVoters(List.of(1)),
+                List.of(),
+                List.of(waiting));
+        assertEquals(
+                2, status(Optional.empty(), true, false).show(List.of(state).iterator()::next));
+        var text = out.toString(UTF_8);
+        assertTrue(text.contains("Node 1 is locked out") && text.contains("\"A voter is locked out\" in docs"), text);
+        assertFalse(text.contains("down") || text.contains("does not answer") || text.contains("cluster elect"), text);
+        assertEquals(List.of(1), state.facts().get("lockedOutVoters"));
+    }
+
+    @Test
     void jsonNamesTheVotersAndThoseThatRefuse() throws Exception {
         var state = new ClusterState(
-                state(ALL, ALL).nodes(), -1, List.of(1, 2), List.of(), List.of(2), List.of(), List.of());
+                state(ALL, ALL).nodes(),
+                -1,
+                List.of(1, 2),
+                List.of(),
+                List.of(2),
+                LockedOutVoters.NONE,
+                List.of(),
+                List.of());
         assertEquals(2, status(Optional.empty(), false, true).show(() -> state));
         var line = out.toString(UTF_8);
         assertEquals(1, line.lines().count(), line);
