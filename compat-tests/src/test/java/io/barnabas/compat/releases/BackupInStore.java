@@ -1,6 +1,7 @@
 package io.barnabas.compat.releases;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,14 +31,17 @@ final class BackupInStore implements ReleasedState {
     private static final Map<TopicPartition, OffsetAndMetadata> OFFSETS =
             Map.of(new TopicPartition(TOPIC, 1), new OffsetAndMetadata(7, "née"));
 
+    private final Released like;
     private final Side cluster;
     private final Path folder;
     private List<String> records;
     private List<String> tieredRecords;
     private List<Object> access;
-    private JsonNode backups;
+    private Map<String, String> schemas;
+    private JsonNode backup;
 
-    BackupInStore(Side cluster, Path folder) {
+    BackupInStore(Released like, Side cluster, Path folder) {
+        this.like = like;
         this.cluster = cluster;
         this.folder = folder;
     }
@@ -52,19 +56,25 @@ final class BackupInStore implements ReleasedState {
         assertEquals(2 * RECORDS, records.size());
         tieredRecords = cluster.read(UploadedRecords.TOPIC, true);
         access = access(cluster);
+        schemas = schemas(cluster);
         release.succeed("backup --with-users");
-        backups = release.succeed("backup --list");
-        assertEquals(1, backups.size(), backups::toString);
+        backup = newest(release);
         cluster.admin().deleteTopics(List.of(TOPIC)).all().get();
     }
 
     @Override
     public void assertIntact(BuildCommands commands) throws Exception {
-        var listed = commands.succeed("backup --list");
-        assertEquals(1, listed.size(), listed::toString);
-        for (var field : backups.get(0).properties()) {
-            assertEquals(field.getValue(), listed.get(0).get(field.getKey()), field.getKey());
+        var listed = newest(commands);
+        for (var field : backup.properties()) {
+            assertEquals(field.getValue(), listed.get(field.getKey()), field.getKey());
         }
+    }
+
+    private static JsonNode newest(BuildCommands commands) throws Exception {
+        return commands.succeed("backup --list")
+                .valueStream()
+                .max(Comparator.comparing(each -> each.required("backup").asText()))
+                .orElseThrow();
     }
 
     @Override
@@ -81,12 +91,16 @@ final class BackupInStore implements ReleasedState {
         var node = new ChildBroker(
                 Product.BARNABAS, folder.resolve("restored"), settings, List.of("-XX:TieredStopAtLevel=1"));
         node.install(today.build().distribution());
+        if (like.hasRegistry()) {
+            RegistryCalls.turnOn(node);
+        }
         try (var restored = new Side(List.of(node), node.bootstrapServers(), Map.of())) {
             node.start();
             today.run(0, "restore --yes --replication-factor 1 --bootstrap-server " + restored.servers());
             assertTopicIsRestored(restored);
             assertEquals(tieredRecords, restored.read(UploadedRecords.TOPIC, true));
             assertEquals(access, access(restored));
+            assertEquals(schemas, schemas(restored));
         }
     }
 
@@ -97,6 +111,10 @@ final class BackupInStore implements ReleasedState {
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);
         var config = side.admin().describeConfigs(List.of(topic)).all().get().get(topic);
         assertEquals(RETENTION_BYTES, config.get("retention.bytes").value());
+    }
+
+    private Map<String, String> schemas(Side side) throws Exception {
+        return like.hasRegistry() ? RegisteredSchemas.facts(side.nodes().get(0)) : Map.of();
     }
 
     /** The ACLs, quotas and users, which {@link UsersAndRights} has created. */

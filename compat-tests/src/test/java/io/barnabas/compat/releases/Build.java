@@ -58,7 +58,10 @@ public record Build(Path distribution, Path junitClasses) {
         var line = new ArrayList<>(command);
         line.set(0, distribution.resolve("bin").resolve(command.get(0)).toString());
         // Signal 0 does nothing. Even if a script took --help for an order to stop, the machine's brokers would go on.
-        return run(folder, Map.of("SIGNAL", "0"), line);
+        return run(
+                folder,
+                Map.of("SIGNAL", "0", "XDG_CONFIG_HOME", folder.toAbsolutePath().toString()),
+                line);
     }
 
     static void check(Outcome outcome, String failure) {

@@ -32,10 +32,14 @@ import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -45,6 +49,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class BusyClusterNames implements AutoCloseable {
     private static final List<Role> ROLES = List.of(Role.BOTH, Role.BROKER);
     private static final String LETTERS = "rejecting";
+    private static final String PENDING = "pending";
     private static final String RECORD = "topic=" + MigrationUnderWay.COPYING + "&partition=0";
     private static final List<String> ROUTES = List.of(
             "/insyncz",
@@ -63,6 +68,10 @@ final class BusyClusterNames implements AutoCloseable {
             "/api/acl-check?user=alice&operation=read&resource=topic:alice-open",
             "/api/offsets-preview?group=any&to=end&topic=" + UploadedRecords.TOPIC,
             "/api/topic?name=" + UploadedRecords.TOPIC,
+            "/api/doctor",
+            "/api/subjects?topic=invoices",
+            "/api/schemas",
+            "/api/schema?subject=" + RegisteredSchemas.SUBJECT,
             "/api/groups",
             "/api/group?id=" + ShareGroupAtWork.GROUP,
             "/api/group?id=" + StreamsGroupAtWork.GROUP);
@@ -103,8 +112,9 @@ final class BusyClusterNames implements AutoCloseable {
     private final List<Integer> adminPorts = FreePorts.take(ROLES.size());
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Set<String> actionNames = new TreeSet<>();
+    private final Set<String> namesOfChanges = new TreeSet<>();
     private final Released like;
+    private final Path folder;
     private final HttpServer collector;
     private final List<ChildBroker> nodes;
     private final ReleasedStates states;
@@ -113,6 +123,7 @@ final class BusyClusterNames implements AutoCloseable {
 
     BusyClusterNames(Build build, Released like, Path folder) throws IOException, InterruptedException {
         this.like = like;
+        this.folder = folder;
         collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         var authority = new TestAuthority(Files.createDirectories(folder));
         var settings = new HashMap<>(authority.node("CN=node").settings(TestAuthority.Format.PKCS12));
@@ -127,11 +138,17 @@ final class BusyClusterNames implements AutoCloseable {
                     "transaction.state.log.min.isr", "1",
                     "transaction.state.log.num.partitions", "1"));
         }
+        if (like.hasRegistry()) {
+            settings.put("test.faults.enable", "true");
+        }
         nodes = ReleasedStates.LISTENERS
                 .withListener("SSL", "SSL")
                 .unformatted(Product.BARNABAS, folder, ROLES, ReleasedStates.settings(like, folder, ROLES, settings));
         for (int i = 0; i < nodes.size(); i++) {
             nodes.get(i).configure(Map.of("admin.listeners", "127.0.0.1:" + adminPorts.get(i)));
+            if (like.hasRegistry()) {
+                RegistryCalls.turnOn(nodes.get(i));
+            }
             build.installOn(nodes.get(i));
         }
         states = new ReleasedStates(like, nodes, folder);
@@ -162,6 +179,39 @@ final class BusyClusterNames implements AutoCloseable {
                     .path("samples")
                     .isEmpty());
         }
+        if (like.hasRegistry()) {
+            namesOfChanges.addAll(RegistryNames.ofRoutes(nodes.get(0)));
+            RegistryNames.runCommands(commands, folder);
+            listFaultsAndProfiles();
+            showOpenTransaction(states.cluster());
+            commands.run(2, "doctor --bootstrap-server " + states.cluster().servers());
+        }
+    }
+
+    private void listFaultsAndProfiles() throws Exception {
+        commands.output("fault add error NOT_ENOUGH_REPLICAS api=Produce client=nobody times=3");
+        assertFalse(commands.succeed("fault list").isEmpty());
+        commands.output("fault clear");
+        commands.output("profile add busy");
+        assertFalse(commands.run(0, "profile list").isEmpty());
+    }
+
+    /** While a transaction is open, the descriptions of its topic and of its readers have more fields. */
+    private void showOpenTransaction(Side cluster) throws Exception {
+        cluster.createTopic(PENDING, 1, Map.of());
+        cluster.admin()
+                .alterConsumerGroupOffsets(PENDING, Map.of(new TopicPartition(PENDING, 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        try (var producer = cluster.producer(Map.of("transactional.id", PENDING, "transaction.timeout.ms", 900_000))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(PENDING, "value")).get();
+            for (var command : List.of("transaction list", "topic describe " + PENDING, "group describe " + PENDING)) {
+                commands.succeed(command);
+            }
+            producer.abortTransaction();
+        }
     }
 
     private void leaveStrayLog() throws Exception {
@@ -183,7 +233,7 @@ final class BusyClusterNames implements AutoCloseable {
             Side.await(route + " finds the new topic", () -> {
                 var response = send(post);
                 assertTrue(Set.of(200, 404).contains(response.statusCode()), route + ": " + response.body());
-                add(route, response, actionNames);
+                add(route, response, namesOfChanges);
                 return response.statusCode() == 200;
             });
         }
@@ -215,7 +265,7 @@ final class BusyClusterNames implements AutoCloseable {
     }
 
     Set<String> find() throws Exception {
-        var names = new TreeSet<>(actionNames);
+        var names = new TreeSet<>(namesOfChanges);
         for (int port : adminPorts) {
             BrokerNames.addMetrics(send(request(port, "/metrics")).body(), names);
         }

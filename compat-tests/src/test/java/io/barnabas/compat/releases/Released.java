@@ -18,7 +18,8 @@ enum Released {
     FIRST("f3ac3d9"),
     SECOND("9ded2140"),
     THIRD("07406bf3"),
-    FOURTH("29089afc");
+    FOURTH("29089afc"),
+    FIFTH("b0bec20ab");
 
     private static final Path KEPT =
             Path.of(System.getProperty("releases.dir", "target/releases")).toAbsolutePath();
@@ -55,6 +56,11 @@ enum Released {
     /** Whether it has tiered storage and backups, and what came with them: actions of the web UI, and stray logs. */
     boolean hasTiering() {
         return compareTo(FOURTH) >= 0;
+    }
+
+    /** Whether it has the schema registry, and what came with it: kept backups, fault rules, profiles and the doctor. */
+    boolean hasRegistry() {
+        return compareTo(FIFTH) >= 0;
     }
 
     void installOn(ChildBroker node) throws IOException, InterruptedException {

@@ -204,7 +204,7 @@ class ReleasedClusterIT {
     }
 
     private void upgrade(int id) throws Exception {
-        node(id).install(null);
+        node(id).install(Build.in(Build.SOURCES).distribution());
         restart(id);
         upgraded.add(id);
         checkNewGroupTypes();

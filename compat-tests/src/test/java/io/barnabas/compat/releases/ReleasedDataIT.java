@@ -148,7 +148,7 @@ class ReleasedDataIT {
         assertIsAllThere(written);
 
         end.of(node);
-        node.install(null);
+        node.install(Build.in(Build.SOURCES).distribution());
         node.start();
         Contents.assertSame(written, contents());
 
@@ -200,6 +200,9 @@ class ReleasedDataIT {
             var commands = new BuildCommands(release.build(), folder, side.servers());
             new UsersAndRights(side).create(commands);
             new ShareGroupAtWork(side).create(commands);
+            if (release.hasRegistry()) {
+                new RegisteredSchemas(side).create(commands);
+            }
         }
         writeRecordsOfEachCodec();
         writeCompactedTopic();
@@ -232,6 +235,9 @@ class ReleasedDataIT {
         if (release.hasReleasedStates()) {
             facts.putAll(UsersAndRights.facts(admin, node));
             facts.putAll(ShareGroupAtWork.facts(admin));
+        }
+        if (release.hasRegistry()) {
+            facts.putAll(RegisteredSchemas.facts(node));
         }
         return facts;
     }

@@ -57,9 +57,13 @@ final class ReleasedStates implements AutoCloseable {
             states.add(new ShareGroupAtWork(cluster));
             states.add(new StreamsGroupAtWork(cluster));
         }
+        if (release.hasRegistry()) {
+            states.add(new RegisteredSchemas(cluster));
+            states.add(new KeptBackup(cluster));
+        }
         if (release.hasTiering()) {
             states.add(new UploadedRecords(cluster));
-            states.add(new BackupInStore(cluster, folder));
+            states.add(new BackupInStore(release, cluster, folder));
         }
     }
 
@@ -76,10 +80,16 @@ final class ReleasedStates implements AutoCloseable {
     /** Returns nodes of today's version with the same settings. This does not build the release. */
     static List<ChildBroker> unformatted(Released release, Path folder, List<Role> roles, Map<String, String> settings)
             throws IOException {
-        return release.hasReleasedStates()
+        var nodes = release.hasReleasedStates()
                 ? LISTENERS.unformatted(Product.BARNABAS, folder, roles, settings(release, folder, roles, settings))
                 : ChildBroker.unformatted(
                         Product.BARNABAS, folder, roles, settings, List.of("-XX:TieredStopAtLevel=1"));
+        if (release.hasRegistry()) {
+            for (var node : nodes) {
+                RegistryCalls.turnOn(node);
+            }
+        }
+        return nodes;
     }
 
     static Map<String, String> settings(Released release, Path folder, List<Role> roles, Map<String, String> more) {
@@ -90,11 +100,14 @@ final class ReleasedStates implements AutoCloseable {
         if (release.hasTiering()) {
             all.putAll(store(folder));
         }
+        if (release.hasRegistry()) {
+            all.putAll(KeptBackup.SETTINGS);
+        }
         all.putAll(more);
         return all;
     }
 
-    /** The objects of a deleted topic stay for the default time, and the only backup is that of {@link BackupInStore}. */
+    /** There are no automatic backups, so the newest is that of {@link BackupInStore}. */
     static Map<String, String> store(Path folder) {
         return Map.of(
                 "remote.store.url", folder.resolve("store").toUri().toString(),
