@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-import io.barnabas.broker.tier.TierConfig;
+import io.barnabas.broker.tier.StoreRetention;
+import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 
 /**
  * Decides which backups of a cluster have expired. The delay counts from the backup that replaces one, because a topic
@@ -16,7 +17,7 @@ import io.barnabas.broker.tier.TierConfig;
  * @param days for how many further days the first complete backup of each day stays; 0 for none
  * @param weeks the same for weeks
  */
-record BackupRetention(long delayMs, int days, int weeks) {
+record BackupRetention(long delayMs, long days, long weeks) {
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
     private static final long WEEK_MS = 7 * DAY_MS;
     /** Days and weeks are counted from 5 January 1970 in UTC. */
@@ -29,11 +30,11 @@ record BackupRetention(long delayMs, int days, int weeks) {
         DOUBTFUL
     }
 
-    static BackupRetention of(TierConfig config) {
+    static BackupRetention of(StoreRetention retention) {
         return new BackupRetention(
-                config.deleteDelayMs(),
-                config.config().intValue("remote.backup.keep.days"),
-                config.config().intValue("remote.backup.keep.weeks"));
+                retention.get(RetentionKey.DELETE_DELAY_MS),
+                retention.get(RetentionKey.KEEP_DAYS),
+                retention.get(RetentionKey.KEEP_WEEKS));
     }
 
     /**
@@ -65,7 +66,7 @@ record BackupRetention(long delayMs, int days, int weeks) {
 
     /** The positions of the first complete backup of each period, and of the first that may be complete. */
     private static Set<Integer> firstOfPeriods(
-            List<Long> timesMs, List<Quality> quality, long nowMs, long periodMs, int count) {
+            List<Long> timesMs, List<Quality> quality, long nowMs, long periodMs, long count) {
         var first = new HashSet<Integer>();
         var begun = new HashSet<Long>();
         var completed = new HashSet<Long>();

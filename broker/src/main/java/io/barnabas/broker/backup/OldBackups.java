@@ -23,7 +23,6 @@ final class OldBackups {
 
     private final BackupContext context;
     private final BackupStore store;
-    private final BackupRetention retention;
     private final OldDamageNotes notes;
     private final long pauseMs;
     private long nextMs = Long.MIN_VALUE;
@@ -32,8 +31,9 @@ final class OldBackups {
         this.context = context;
         store = new BackupStore(context.tier().store());
         notes = new OldDamageNotes(store);
-        retention = BackupRetention.of(context.tier().config().get());
-        pauseMs = Math.max(MIN_TICK_MS, Math.min(MAX_PAUSE_MS, retention.delayMs() / 4));
+        pauseMs = Math.max(
+                MIN_TICK_MS,
+                Math.min(MAX_PAUSE_MS, context.tier().config().get().deleteDelayMs() / 4));
     }
 
     void start() {
@@ -68,8 +68,16 @@ final class OldBackups {
     }
 
     private void deleteExpired(NewestBackup newest) throws IOException {
-        var byTime = new TreeMap<Long, StoredBackup>();
         var layout = context.tiers().mark().verify();
+        var retention = context.tiers()
+                .retention()
+                .settle(layout)
+                .map(BackupRetention::of)
+                .orElse(null);
+        if (retention == null) {
+            return;
+        }
+        var byTime = new TreeMap<Long, StoredBackup>();
         store.list(layout).forEach(backup -> byTime.put(backup.name().timeMs(), backup));
         var timesMs = List.copyOf(byTime.keySet());
         var damage = new KnownDamage(store.store());

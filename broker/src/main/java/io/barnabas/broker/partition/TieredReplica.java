@@ -81,9 +81,7 @@ public final class TieredReplica {
         new TieredStart(log()).restoredUpTo(pointer.restoredEndOffset());
         follow(
                 partition,
-                pointer.exists()
-                        ? new TieredRange(pointer.startOffset(), pointer.endOffset())
-                        : TieredRange.NOTHING_YET);
+                pointer.exists() ? new TieredRange(pointer.startOffset(), pointer.endOffset()) : TieredRange.NONE);
         if (partition.leadership().local()) {
             takeLogStart();
         }

@@ -57,6 +57,11 @@ public final class ClusterMark {
         return context.image().get().tiers().layout().filter(layout -> layout.equals(found));
     }
 
+    /** Whether the last check has failed. */
+    boolean isFailing() {
+        return job.hasFailed();
+    }
+
     /** A partition waits for its first pointer. If no other has one, the cluster may take this broker's store. */
     void need() {
         isNeeded = true;

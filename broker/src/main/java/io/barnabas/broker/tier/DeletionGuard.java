@@ -16,7 +16,8 @@ import io.barnabas.storage.remote.LogChangedException;
  * Tells whoever deletes uploads which of them backups and restores need. It reads the backups once for many folders. The
  * answer holds only for uploads that the partition's pointer had dropped before the question.
  */
-record DeletionGuard(TierContext context, ClusterMark mark, StoreThreads threads, SavedPointers backups) {
+record DeletionGuard(
+        TierContext context, ClusterMark mark, RetentionNotes retention, StoreThreads threads, SavedPointers backups) {
     /** Deletes in one folder. Blocks. */
     @FunctionalInterface
     interface FolderDeletion {
@@ -53,7 +54,9 @@ record DeletionGuard(TierContext context, ClusterMark mark, StoreThreads threads
     }
 
     private Map<String, Set<TierPointer>> read(List<String> folders) throws IOException {
-        var saved = backups.into(mark.verify(), folders);
+        var layout = mark.verify();
+        retention.read(layout);
+        var saved = backups.into(layout, folders);
         // A directory that is not mounted any more lists no backups.
         mark.verify();
         return saved;

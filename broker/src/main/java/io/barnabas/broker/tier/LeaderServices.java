@@ -20,4 +20,5 @@ record LeaderServices(
         StoreThreads restorers,
         PointerCommits commits,
         ClusterMark mark,
+        RetentionNotes retention,
         Throttle copyQuota) {}

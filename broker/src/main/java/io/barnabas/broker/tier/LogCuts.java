@@ -75,13 +75,16 @@ final class LogCuts {
         return ended.pause.end() ? ended.offset : -1;
     }
 
-    /** Compaction may have removed older values for those of a transaction that a restore would abort. */
-    void voidBeforeRewrite() {
-        long compactedEnd = replica.log().config().compact() ? replica.pointer().endOffset() : 0;
+    /**
+     * Compaction may have removed older values for records that a restore would lack: those above a cut, and those of a
+     * transaction that it aborts.
+     */
+    void voidCompacted(long compactedEnd) {
         open().stream()
-                .filter(each -> each.cut.open().stream().anyMatch(open -> open.firstOffset() < compactedEnd))
-                .forEach(each ->
-                        each.cut.reached().completeExceptionally(new LogChangedException("The log was compacted")));
+                .map(AskedCut::cut)
+                .filter(cut -> cut.offset() < compactedEnd
+                        || cut.open().stream().anyMatch(open -> open.firstOffset() < compactedEnd))
+                .forEach(cut -> cut.reached().completeExceptionally(new LogChangedException("The log was compacted")));
     }
 
     /** A cut is void if the log has restarted below it. */

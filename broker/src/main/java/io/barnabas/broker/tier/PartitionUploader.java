@@ -7,13 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.file.Throttle;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.remote.DamagedObjectException;
 import io.barnabas.storage.remote.LogChangedException;
+import io.barnabas.storage.remote.NoSuchObjectException;
 import io.barnabas.storage.remote.SmallUploads;
 import io.barnabas.storage.remote.UploadIndex;
 import io.barnabas.storage.remote.UploadName;
@@ -32,6 +35,8 @@ final class PartitionUploader {
     private long sequence;
 
     private volatile long openSequence;
+    /** What {@link #uploadAtOnce} has uploaded and not committed, so that it goes on there after a failure; or null. */
+    private volatile TierPointer staged;
 
     PartitionUploader(
             TierContext context, LeaderPointer pointer, StoreThreads threads, ClusterMark mark, Throttle quota) {
@@ -49,6 +54,7 @@ final class PartitionUploader {
 
     /** Uploads the next records. The result is false if there were none below the limit, but only a gap. */
     CompletableFuture<Boolean> extend(long limitOffset, LongConsumer replacedFrom) {
+        staged = null;
         return threads.inTurn(() -> {
                     var base = pointer.get();
                     return threads.call(() ->
@@ -76,6 +82,64 @@ final class PartitionUploader {
                                     }
                                     return true;
                                 }));
+    }
+
+    /**
+     * Like {@link #extend}, for a compacted log of which the store has nothing. It commits all up to the limit at once.
+     * The replicas have compacted freely until there was a pointer, so a part of the log may lack keys that were written
+     * again later, or have values whose tombstones the next leader lacks.
+     */
+    CompletableFuture<Boolean> uploadAtOnce(long limitOffset) {
+        var base = pointer.get();
+        if (staged == null || staged.endOffset() <= base.endOffset() || staged.endOffset() > limitOffset) {
+            staged = base;
+        }
+        return stageUpTo(limitOffset)
+                .whenComplete((all, failure) -> unstageIfDamaged(failure))
+                .thenCompose(all -> {
+                    staged = null;
+                    var committed = all.hasRecords()
+                            ? pointer.change(now -> endingLike(all, now))
+                            : CompletableFuture.<Void>completedFuture(null);
+                    return committed
+                            .thenApply(done -> all.hasRecords())
+                            .whenComplete((any, failure) -> openSequence = sequence);
+                });
+    }
+
+    private CompletableFuture<TierPointer> stageUpTo(long limitOffset) {
+        var done = staged;
+        return threads.inTurn(() -> write(pointer.replica().log(), done, done.endOffset(), limitOffset)
+                        .thenCompose(writer -> writer.isEmpty()
+                                ? CompletableFuture.completedFuture(false)
+                                : threads.call(() -> {
+                                    var index = verified(
+                                            writer.finish(context.clock().nowMs()));
+                                    staged = extended(done, index, List.of());
+                                    return staged.endOffset() < limitOffset;
+                                })))
+                .thenCompose(hasMore -> hasMore ? stageUpTo(limitOffset) : CompletableFuture.completedFuture(staged));
+    }
+
+    /** Each upload continues the index of the one before. */
+    private void unstageIfDamaged(Throwable thrown) {
+        var failure = CompletableFutures.unwrap(thrown);
+        if (failure instanceof NoSuchObjectException || failure instanceof DamagedObjectException) {
+            staged = null;
+        }
+    }
+
+    /** Retention may have moved the log start meanwhile. {@link UploadRetention} then corrects the totals. */
+    private static TierPointer endingLike(TierPointer all, TierPointer now) {
+        return now.outdated() || now.hasRecords() || now.startOffset() >= all.endOffset()
+                ? null
+                : now.endingWith(
+                                all.lastUpload(),
+                                all.endOffset(),
+                                all.lastEpoch(),
+                                all.sizeBytes(),
+                                all.maxTimestampMs())
+                        .rewrittenAt(all.rewrittenMs());
     }
 
     private static boolean isSameEnd(TierPointer base, TierPointer now) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.zip.CRC32C;
 
 import io.barnabas.broker.tier.StoreProblems.StoreWork;
+import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 import io.barnabas.protocol.message.AlterTierRequest;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.protocol.tier.TierPointer;
@@ -94,16 +95,21 @@ final class RetiredFolders {
     }
 
     /** As many of the notes that are due as one pass takes. A damaged one must not hold up the later ones. */
-    private record DueNotes(StoreLayout layout, List<String> keys, Set<String> folders, List<String> damaged) {
+    private record DueNotes(
+            StoreLayout layout, long delayMs, List<String> keys, Set<String> folders, List<String> damaged) {
         boolean isFull() {
             return Math.max(keys.size(), folders.size()) >= ObjectStore.MAX_KEYS;
         }
     }
 
     private DueNotes readDue() throws IOException {
-        var due = new DueNotes(mark.verify(), new ArrayList<>(), new TreeSet<>(), new ArrayList<>());
-        var dueKey = timeKey(
-                due.layout, context.clock().nowMs() - context.config().get().deleteDelayMs());
+        var layout = mark.verify();
+        long delayMs = guard.retention()
+                .settle(layout)
+                .map(retention -> retention.get(RetentionKey.DELETE_DELAY_MS))
+                .orElse(Long.MAX_VALUE);
+        var due = new DueNotes(layout, delayMs, new ArrayList<>(), new TreeSet<>(), new ArrayList<>());
+        var dueKey = timeKey(layout, context.clock().nowMs() - delayMs);
         context.store().list(due.layout.retired(), page -> {
             for (var note : page) {
                 if (note.key().compareTo(dueKey) >= 0 || due.isFull()) {
@@ -169,7 +175,7 @@ final class RetiredFolders {
         long againMs = context.clock().nowMs() + Math.max(config.sweepIntervalMs(), MIN_KEPT_MS);
         for (int from = 0; from < kept.size(); from += ObjectStore.MAX_KEYS) {
             var folders = kept.subList(from, Math.min(kept.size(), from + ObjectStore.MAX_KEYS));
-            write(due.layout, againMs - config.deleteDelayMs(), folders);
+            write(due.layout, againMs - due.delayMs, folders);
         }
         if (!due.keys.isEmpty()) {
             context.store().delete(due.keys);

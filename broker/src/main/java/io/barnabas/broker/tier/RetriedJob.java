@@ -63,6 +63,10 @@ final class RetriedJob {
         return failure == null;
     }
 
+    synchronized boolean hasFailed() {
+        return failures > 0;
+    }
+
     /** Ends the pause after a failure whose cause is gone. */
     synchronized void hurry() {
         notBeforeMs = Long.MIN_VALUE;

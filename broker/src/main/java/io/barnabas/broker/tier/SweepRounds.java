@@ -35,19 +35,26 @@ final class SweepRounds {
             }
         }
         if (nowMs >= nextTryMs && job.mayBegin()) {
+            var assumed = guard.retention().last();
             var due = new TreeMap<String, UploadSweeper>();
-            leaders.forEach(
-                    leader -> leader.sweeper().dueFolder().ifPresent(folder -> due.put(folder, leader.sweeper())));
+            leaders.forEach(leader ->
+                    leader.sweeper().dueFolder(assumed).ifPresent(folder -> due.put(folder, leader.sweeper())));
             if (due.isEmpty()) {
                 job.idle();
             } else {
-                job.begin(() -> sweep(due), () -> {});
+                job.begin(() -> sweep(due, assumed), () -> {});
             }
         }
     }
 
-    private CompletableFuture<Void> sweep(Map<String, UploadSweeper> due) {
-        return guard.inEach(due.keySet(), (folder, needed) -> due.get(folder).sweep(needed))
+    private CompletableFuture<Void> sweep(Map<String, UploadSweeper> due, StoreRetention assumed) {
+        return guard.inEach(due.keySet(), (folder, needed) -> {
+                    // The guard has just read the notes.
+                    if (!guard.retention().last().equals(assumed)) {
+                        throw new LogChangedException("The retention has changed");
+                    }
+                    due.get(folder).sweep(needed);
+                })
                 .whenComplete((nothing, failure) -> {
                     if (failure != null && !(CompletableFutures.unwrap(failure) instanceof LogChangedException)) {
                         nextTryMs = context.clock().steadyMs()

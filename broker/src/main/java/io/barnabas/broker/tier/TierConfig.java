@@ -38,7 +38,8 @@ public record TierConfig(BrokerConfig config) {
         return backupMs > 0 && backupMs <= uploadMs ? Math.max(uploadMs, backupMs + backupMs / 5) : uploadMs;
     }
 
-    long sweepDelayMs() {
+    /** Sets only the pace of this broker, like {@link #deleteDelayMs}. What it deletes follows {@link RetentionNotes}. */
+    private long sweepDelayMs() {
         return config.longValue("remote.sweep.delay.ms");
     }
 

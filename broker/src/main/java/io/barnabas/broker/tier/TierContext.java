@@ -1,9 +1,11 @@
 package io.barnabas.broker.tier;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.partition.Partitions;
@@ -59,6 +61,13 @@ public record TierContext(
             timer.schedule(delayMs, () -> due.complete(null));
         }
         return due;
+    }
+
+    /** Also those that are down. */
+    Set<Integer> registeredBrokers() {
+        return image.get().cluster().brokers().stream()
+                .map(broker -> broker.id())
+                .collect(Collectors.toSet());
     }
 
     /** Whether this broker does what only one should do. Two may think so for a moment. */

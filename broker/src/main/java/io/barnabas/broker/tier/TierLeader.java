@@ -202,6 +202,10 @@ public final class TierLeader {
             services.mark().need();
             return;
         }
+        if (services.mark().isFailing()) {
+            // A pointer would only stop the log's compaction.
+            return;
+        }
         var id = PartitionId.of(replica.partition().id());
         starts.begin(
                 () -> pointer.change(now -> now.exists()
@@ -258,7 +262,9 @@ public final class TierLeader {
         }
         long limit = schedule.dueLimit();
         boolean repairs = verifier.takeRewriteDue() && schedule.mayRewrite();
-        if (limit >= 0 && !repairs) {
+        if (limit >= 0 && replica.log().config().compact() && !pointer.get().hasRecords()) {
+            beginCompacted(limit);
+        } else if (limit >= 0 && !repairs) {
             uploads.begin(
                     () -> noteFailure(uploader.extend(limit, sweeper::replacedFrom)
                             .thenAccept(any -> schedule.uploaded(limit, any))),
@@ -270,9 +276,23 @@ public final class TierLeader {
         }
     }
 
+    /** The first pointer with records must not end in the compacted part, as a cut or a new leader's high watermark may. */
+    private void beginCompacted(long limit) {
+        long cleanedOffset = replica.log().cleanedOffset();
+        long compactedEnd = cleanedOffset <= replica.log().view().logEndOffset() ? cleanedOffset : 0;
+        cuts.voidCompacted(compactedEnd);
+        if (limit >= compactedEnd) {
+            uploads.begin(
+                    () -> noteFailure(uploader.uploadAtOnce(limit).thenAccept(any -> schedule.uploaded(limit, any))),
+                    this::soon);
+        }
+    }
+
     private CompletableFuture<Void> rewrite() {
         long cleanedOffset = replica.log().cleanedOffset();
-        cuts.voidBeforeRewrite();
+        if (replica.log().config().compact()) {
+            cuts.voidCompacted(pointer.get().endOffset());
+        }
         return uploader.rewrite().thenRun(() -> {
             schedule.uploadedAnew(cleanedOffset);
             checks.uploadedAnew();

@@ -37,6 +37,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
     private final List<LogDirectory> directories;
     private final LeaderServices services;
     private final RemoteReader reader;
+    private final RetentionRounds noting;
     private final RetiredFolders retired;
     private final SweepRounds sweeps;
     private final List<StoreThreads> allThreads;
@@ -75,6 +76,8 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
                 readers,
                 searchers);
         var mark = new ClusterMark(context, checker);
+        var retention =
+                new RetentionNotes(context.store(), context.clock(), config.config(), context::registeredBrokers);
         services = new LeaderServices(
                 ticker,
                 copiers,
@@ -87,9 +90,11 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
                 restorers,
                 new PointerCommits(context),
                 mark,
+                retention,
                 new Throttle(context.clock()::nanoTime));
         reader = new RemoteReader(context, directories, readers, searchers);
-        var guard = new DeletionGuard(context, mark, expirers, backups);
+        var guard = new DeletionGuard(context, mark, retention, expirers, backups);
+        noting = new RetentionRounds(context, guard);
         retired = new RetiredFolders(context, guard);
         sweeps = new SweepRounds(context, guard);
     }
@@ -109,6 +114,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
     private void tick() {
         try {
             services.mark().tick();
+            noting.tick();
             retired.tick();
             context.counts().forgetDeleted(context.image().get());
             reader.cache().tick();
@@ -128,6 +134,10 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
 
     public ClusterMark mark() {
         return services.mark();
+    }
+
+    public RetentionNotes retention() {
+        return services.retention();
     }
 
     /** Empty if the cluster has no complete backup. */

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
+import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.tier.BackupAction;
 import io.barnabas.protocol.tier.TierPointer;
@@ -116,18 +117,19 @@ final class UploadSweeper {
     }
 
     /** Empty unless a sweep is due. */
-    synchronized Optional<String> dueFolder() {
-        return Optional.ofNullable(planned).filter(this::isDue).map(mark -> mark.pointer.folder());
+    synchronized Optional<String> dueFolder(StoreRetention retention) {
+        return Optional.ofNullable(planned)
+                .filter(mark -> isDue(mark, retention))
+                .map(mark -> mark.pointer.folder());
     }
 
-    private boolean isDue(SweepMark mark) {
-        var config = context.config().get();
+    private boolean isDue(SweepMark mark, StoreRetention retention) {
         long waitedMs = context.clock().steadyMs() - mark.atMs;
         // A new controller does not know that a backup with older pointers is still being written.
-        boolean awaitsBackup = waitedMs < Math.min(BackupAction.HOLD_MS, config.deleteDelayMs())
+        boolean awaitsBackup = waitedMs < Math.min(BackupAction.HOLD_MS, retention.get(RetentionKey.DELETE_DELAY_MS))
                 && context.image().get().tiers().newestBackup().stream()
                         .anyMatch(newest -> newest.metadataIndex() < mark.metadataIndex);
-        return waitedMs >= config.sweepDelayMs() && !awaitsBackup && leads();
+        return waitedMs >= retention.get(RetentionKey.SWEEP_DELAY_MS) && !awaitsBackup && leads();
     }
 
     /** Blocks. Precondition: it was due before the backups were listed. */

@@ -1,17 +1,22 @@
 package io.barnabas.broker.simulation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import io.barnabas.broker.simulation.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.SimulatedStore.StoreCall;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.BackupJobResponse;
 import io.barnabas.protocol.message.ListBackupsResponse.ListedBackup;
+import io.barnabas.protocol.tier.BackupName;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +30,7 @@ final class BackupDrill {
     static final String OVERRIDDEN_KEY = "retention.ms";
 
     private static final long MAX_PAUSE_MS = 2_000;
+    private static final long MIN_DELETE_DELAY_MS = 5_000;
     private static final long OPERATOR_MS = 10_000;
 
     private final SimulatedTime time;
@@ -37,6 +43,7 @@ final class BackupDrill {
     private final SimulatedStore afterDisaster;
     private final List<CompletableFuture<?>> work = new ArrayList<>();
     private final BackupOperator lastOperator;
+    private final Set<Long> committedMs = new HashSet<>();
     private Map<Long, TopicClient.KeyValue> invoicesAfterLoss = Map.of();
     private long startMs;
     private int operators;
@@ -58,7 +65,7 @@ final class BackupDrill {
     static Map<String, String> settings(EventQueue events) {
         return Map.of(
                 "remote.backup.interval.ms", Long.toString(events.between(1_500, 6_000)),
-                "remote.delete.delay.ms", Long.toString(events.between(5_000, 40_000)));
+                "remote.delete.delay.ms", Long.toString(events.between(MIN_DELETE_DELAY_MS, 40_000)));
     }
 
     void createTopics(Consumer<SimulatedClient> begin) {
@@ -71,6 +78,7 @@ final class BackupDrill {
     /** Precondition: the topics exist. */
     void start() {
         lastOperator.watchLosses();
+        cluster.network().store().watch(this::checkExpiry);
         startMs = events.nowMs();
         long endMs = startMs + Recipe.BUSY_MS;
         work.add(shop.run(() -> events.nowMs() >= endMs));
@@ -91,6 +99,15 @@ final class BackupDrill {
             events.log("store: is copied for the new cluster");
             afterDisaster.objects().putAll(cluster.network().store().objects());
         });
+    }
+
+    /** No broker's file may cut the delay short. A backup that was never committed may be withdrawn at once. */
+    private void checkExpiry(StoreCall call) {
+        cluster.newestImage().tiers().newestBackup().ifPresent(newest -> committedMs.add(newest.timeMs()));
+        BackupName.ofKey(call.key())
+                .filter(name -> call.kind() == CallKind.DELETE && committedMs.contains(name.timeMs()))
+                .ifPresent(name ->
+                        assertTrue(events.nowMs() - name.timeMs() >= MIN_DELETE_DELAY_MS, () -> "Too early: " + call));
     }
 
     private void checkList(List<ListedBackup> backups) {

@@ -88,6 +88,37 @@ final class CompactionScenarios {
         return isCutShort;
     }
 
+    /**
+     * The replicas compact while the store has never worked. Then the uploads begin, among faults and elections. Each
+     * pointer must have all keys as they were at its end.
+     */
+    static boolean storeBeginsLate(TieringRun run) {
+        run.store.faults().outage(StoreFaults.ALL_NODES, Integer.MAX_VALUE);
+        createTopics(run, Long.MAX_VALUE);
+        var topic = run.tiered();
+        var writes = new KeyedWrites(run);
+        for (int round = 0; round < 3; round++) {
+            writes.write((int) run.events.between(8, 16));
+            run.cluster.compact();
+            run.time.passUpTo(3_000);
+        }
+        topic.history().check(topic.replica(topic.leader()).log().cleanedOffset() > 0, "is not compacted");
+        run.store.faults().end();
+        run.disturbStore();
+        run.plan(2, () -> {
+            if (run.areAllServing()) {
+                run.cluster.machine(topic.leader()).restart();
+            }
+        });
+        writes.write((int) run.events.between(0, 20));
+        run.time.pass(TieringRun.BUSY_MS);
+        run.calm();
+        run.awaitUploads();
+        run.topics().forEach(writes::check);
+        run.checkStore();
+        return topic.uploaded().everNamed().size() > 1;
+    }
+
     private static void uploadOneByOne(TieringRun run, KeyedWrites writes, long count) {
         for (long i = 0; i < count; i++) {
             writes.write(1);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.format.Release;
@@ -37,8 +38,11 @@ final class EverythingRun {
         }
         var settings = recipe.has(Ingredient.SCHEMAS) ? RegistryLoad.enable(network, settings()) : settings();
         events.log("min.insync.replicas is " + minInsyncReplicas + ", and the levels are " + network.initialLevels());
+        IntFunction<Map<String, String>> files = recipe.has(Ingredient.BACKUPS)
+                ? TieringRun.withHastyNode(events, BrokerFates.VOTERS, settings)
+                : nodeId -> settings;
         cluster = new SimulatedCluster(
-                network, BrokerFates.VOTERS, recipe.has(Ingredient.FSYNC), minInsyncReplicas, settings);
+                network, BrokerFates.VOTERS, recipe.has(Ingredient.FSYNC), minInsyncReplicas, files);
         Stream.of(Ingredient.FSYNC, Ingredient.SEVERAL_DIRECTORIES, Ingredient.OLD_FEATURE_LEVELS)
                 .forEach(recipe::arose);
         time.drive(cluster);

@@ -28,7 +28,7 @@ final class SimulatedCluster {
     private final SimulatedNetwork network;
     private final SimulatedQuorum quorum;
     private final List<SimulatedMachine> machines = new ArrayList<>();
-    private final Map<String, String> settings;
+    private final Map<String, String> overrides = new HashMap<>();
     private final IntFunction<BrokerConfig> configs;
     private final Crashes crashes;
     private final CommittedRecords committed = new CommittedRecords();
@@ -56,12 +56,25 @@ final class SimulatedCluster {
     /** Like the other constructors, for one of several clusters. Each has its own network. */
     SimulatedCluster(
             SimulatedNetwork network, int size, boolean durable, int minInsyncReplicas, Map<String, String> settings) {
+        this(network, size, durable, minInsyncReplicas, nodeId -> settings);
+    }
+
+    /** Like the other constructors, with the settings of each node. */
+    SimulatedCluster(
+            SimulatedNetwork network,
+            int size,
+            boolean durable,
+            int minInsyncReplicas,
+            IntFunction<Map<String, String>> files) {
         this.events = network.events();
         this.network = network;
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();
         this.quorum = new SimulatedQuorum(network, nodeIds);
-        this.settings = new HashMap<>(settings);
-        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, this.settings);
+        this.configs = id -> {
+            var file = new HashMap<>(files.apply(id));
+            file.putAll(overrides);
+            return config(id, nodeIds, durable, minInsyncReplicas, file);
+        };
         nodeIds.forEach(id -> machines.add(new SimulatedMachine(network, quorum, configs.apply(id))));
         this.crashes = new Crashes(minInsyncReplicas, durable);
         this.destroyed = new DestroyedRecords(this, crashes);
@@ -120,6 +133,11 @@ final class SimulatedCluster {
         }
         properties.putAll(settings);
         return BrokerConfig.of(properties);
+    }
+
+    /** For the next start of the node. */
+    void readFileAgain(int nodeId) {
+        machine(nodeId).configure(configs.apply(nodeId));
     }
 
     /** Starts a new node that is only a broker. */
@@ -196,11 +214,11 @@ final class SimulatedCluster {
         var eras = machines.stream()
                 .map(machine -> machine.node().storedPosition().orElseThrow().era())
                 .distinct();
-        settings.put(HistoryCheck.ABANDON, eras.collect(Collectors.joining(",")));
+        overrides.put(HistoryCheck.ABANDON, eras.collect(Collectors.joining(",")));
         events.log("quorum: only a backup with " + length + " batches is left");
         killAll();
         for (var machine : machines) {
-            machine.configure(configs.apply(machine.nodeId()));
+            readFileAgain(machine.nodeId());
             machine.node().forgetMetadata(MetadataImage.EMPTY);
         }
         quorum.restore(length);

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 import io.barnabas.broker.simulation.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.SimulatedStore.StoreCall;
@@ -41,7 +42,11 @@ final class TieringRun {
 
     /** The settings are for all nodes. */
     TieringRun(SimulatedTime time, int size, Map<String, String> settings) {
-        this(time, new SimulatedNetwork(time.events()), new SimulatedStore(time.events()), size, settings);
+        this(time, size, nodeId -> settings);
+    }
+
+    TieringRun(SimulatedTime time, int size, IntFunction<Map<String, String>> files) {
+        this(time, new SimulatedNetwork(time.events()), new SimulatedStore(time.events()), size, files);
     }
 
     private TieringRun(
@@ -49,7 +54,7 @@ final class TieringRun {
             SimulatedNetwork network,
             SimulatedStore store,
             int size,
-            Map<String, String> settings) {
+            IntFunction<Map<String, String>> files) {
         this.time = time;
         this.events = time.events();
         this.store = store;
@@ -57,7 +62,7 @@ final class TieringRun {
         network.reach(store);
         // Recovery then also replays a journal, which may have records from before a start at the tiered end.
         boolean isDurable = events.chance(0.15);
-        cluster = new SimulatedCluster(network, size, isDurable, Math.min(2, size), withDefaults(settings));
+        cluster = new SimulatedCluster(network, size, isDurable, Math.min(2, size), withDefaults(files));
         admin = new SimulatedAdmin(time, cluster);
         cluster.destroyed().listen(id -> true, offset -> tellClientsOfLoss());
         store.watch(this::count);
@@ -66,7 +71,7 @@ final class TieringRun {
 
     /** Starts another cluster with the same store. */
     TieringRun neighbour(String clusterId, int size) {
-        return new TieringRun(time, new SimulatedNetwork(events, clusterId), store, size, Map.of());
+        return new TieringRun(time, new SimulatedNetwork(events, clusterId), store, size, nodeId -> Map.of());
     }
 
     /** The settings of nodes with a store, for a short run. */
@@ -90,13 +95,24 @@ final class TieringRun {
         return all;
     }
 
-    private Map<String, String> withDefaults(Map<String, String> settings) {
+    /** Gives all nodes the same settings, but one of the first few a file that would delete backups within seconds. */
+    static IntFunction<Map<String, String>> withHastyNode(EventQueue events, int among, Map<String, String> settings) {
+        long hasty = events.between(1, among);
+        var drifted = new HashMap<>(settings);
+        drifted.put("remote.delete.delay.ms", "2000");
+        return nodeId -> nodeId == hasty ? drifted : settings;
+    }
+
+    private IntFunction<Map<String, String>> withDefaults(IntFunction<Map<String, String>> files) {
         var all = storeSettings(events, sweepsEarly);
         all.put("offsets.topic.num.partitions", "1");
         all.put("transaction.state.log.num.partitions", "1");
         all.put("share.coordinator.state.topic.num.partitions", "1");
-        all.putAll(settings);
-        return all;
+        return nodeId -> {
+            var file = new HashMap<>(all);
+            file.putAll(files.apply(nodeId));
+            return file;
+        };
     }
 
     String number(long from, long to) {

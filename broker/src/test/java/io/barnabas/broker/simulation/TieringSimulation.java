@@ -52,6 +52,7 @@ class TieringSimulation {
         TOPIC_DELETION(ANY, DeletionScenarios::topicDeletion),
         COMPACTED_AND_REBUILT(3, CompactionScenarios::rebuiltFromTheStore),
         DOWNLOAD_IS_CUT_SHORT(3, CompactionScenarios::downloadIsCutShort),
+        COMPACTED_BEFORE_THE_STORE_WORKS(3, CompactionScenarios::storeBeginsLate),
         BACKUPS_PROTECT_THEIR_OBJECTS(
                 ANY, BackupScenarios::backupsProtectTheirObjects, Map.of("remote.backup.interval.ms", "1500")),
         // The backup that is restored must outlive the repetitions of the command.
@@ -168,8 +169,11 @@ class TieringSimulation {
         var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
             int size = scenario.size != ANY ? scenario.size : events.chance(0.25) ? 3 : 1;
-            boolean arose =
-                    scenario.script.test(new TieringRun(new SimulatedTime(events, failures), size, scenario.settings));
+            var time = new SimulatedTime(events, failures);
+            boolean arose = scenario.script.test(
+                    size > 1 && scenario.settings.containsKey("remote.delete.delay.ms")
+                            ? new TieringRun(time, size, TieringRun.withHastyNode(events, size, scenario.settings))
+                            : new TieringRun(time, size, scenario.settings));
             if (only) {
                 System.out.println(events.history());
             }

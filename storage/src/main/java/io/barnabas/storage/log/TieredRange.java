@@ -7,10 +7,8 @@ package io.barnabas.storage.log;
  * @param endOffset the tiered end: the offset after the last uploaded record
  */
 public record TieredRange(long startOffset, long endOffset) {
-    /** Of a log that is not tiered. All its records may be compacted. */
+    /** Of a log that is not tiered, or has no pointer yet. All its records may be compacted. */
     public static final TieredRange NONE = new TieredRange(Long.MAX_VALUE, Long.MAX_VALUE);
-    /** Of a tiered log before its first pointer. */
-    public static final TieredRange NOTHING_YET = new TieredRange(Long.MAX_VALUE, 0);
 
     public boolean isTiered() {
         return endOffset != Long.MAX_VALUE;

@@ -114,7 +114,7 @@ class ObstaclesTest {
     @Test
     void recordsThatAreNotUploaded() throws IOException {
         write(NOW, NOW, NOW);
-        new TieredStart(log).follow(TieredRange.NOTHING_YET);
+        new TieredStart(log).follow(new TieredRange(0, 0));
         assertHeldBy(StallCause.NOT_UPLOADED);
         new TieredStart(log).follow(new TieredRange(0, 3));
         assertGoesOn();

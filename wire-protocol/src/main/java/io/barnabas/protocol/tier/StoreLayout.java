@@ -69,6 +69,11 @@ public record StoreLayout(String name) {
         return folder() + "retired/";
     }
 
+    /** Has a note of each broker, which says how long it wants backups and uploads kept. */
+    public String retention() {
+        return folder() + "retention/";
+    }
+
     /** Has a note for each upload that was found damaged, and could not be mended. */
     public String damaged() {
         return folder() + "damaged/";

@@ -1,0 +1,179 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.tier.StoreRetention.RetentionKey;
+import io.barnabas.protocol.tier.StoreLayout;
+import io.barnabas.storage.remote.ObjectStore;
+import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the cluster's {@link StoreRetention}. Each broker keeps a {@link RetentionNote} in the store, and the highest value
+ * of each key holds, so no single file shortens it. A broker whose file lacks a key notes the highest value that it
+ * finds. Thread-safe. The methods that take a layout block, and need one whose mark was just verified.
+ */
+public final class RetentionNotes {
+    static final long CHECK_MS = TimeUnit.HOURS.toMillis(1);
+    /** How long deletions wait for a broker that has no current note. A running broker checks its own in less time. */
+    static final long PATIENCE_MS = 2 * CHECK_MS;
+    /** A note lapses, so that a broker that was never removed does not keep backups for ever. */
+    static final long VALID_MS = TimeUnit.DAYS.toMillis(7);
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionNotes.class);
+    private static final long RENEWAL_MS = TimeUnit.DAYS.toMillis(1);
+    private static final int MAX_NOTES = 100_000;
+    private static final byte[] TEXT =
+            "The name of this object says how long a broker wants backups and uploads kept.\n"
+                    .getBytes(StandardCharsets.UTF_8);
+
+    private final ObjectStore store;
+    private final Clock clock;
+    private final BrokerConfig file;
+    private final Supplier<Set<Integer>> registeredBrokers;
+    private volatile StoreRetention last;
+
+    // Guarded by this object.
+    private final Map<RetentionKey, Long> lastWarned = new EnumMap<>(RetentionKey.class);
+    private OptionalLong patienceEndMs = OptionalLong.empty();
+
+    RetentionNotes(ObjectStore store, Clock clock, BrokerConfig file, Supplier<Set<Integer>> registeredBrokers) {
+        this.store = store;
+        this.clock = clock;
+        this.file = file;
+        this.registeredBrokers = registeredBrokers;
+        last = StoreRetention.of(key -> key.valueIn(file));
+    }
+
+    /** As it was last read. That is good for planning a deletion, but not for deleting. */
+    StoreRetention last() {
+        return last;
+    }
+
+    /** Brings this broker's note up to date, and reads those of the others. */
+    synchronized StoreRetention read(StoreLayout layout) throws IOException {
+        return adopt(exchange(layout));
+    }
+
+    /**
+     * Like {@link #read}, for the one broker that deletes backups and deleted topics. It also deletes the notes that have
+     * lapsed. Empty while a broker may still note a longer retention.
+     */
+    public synchronized Optional<StoreRetention> settle(StoreLayout layout) throws IOException {
+        var notes = exchange(layout);
+        var registered = registeredBrokers.get();
+        Predicate<RetentionNote> hasLapsed = note -> !registered.contains(note.brokerId()) || ageMs(note) >= VALID_MS;
+        var silent = new TreeSet<>(registered);
+        notes.stream().filter(hasLapsed.negate()).forEach(note -> silent.remove(note.brokerId()));
+        if (awaits(silent)) {
+            adopt(notes);
+            return Optional.empty();
+        }
+        delete(notes, hasLapsed);
+        return Optional.of(adopt(notes));
+    }
+
+    private boolean awaits(Set<Integer> silent) {
+        if (silent.isEmpty()) {
+            patienceEndMs = OptionalLong.empty();
+            return false;
+        }
+        if (patienceEndMs.isEmpty()) {
+            patienceEndMs = OptionalLong.of(clock.steadyMs() + PATIENCE_MS);
+            LOG.info(
+                    "The brokers {} have not noted how long they keep backups. Backups and the uploads of deleted topics"
+                            + " stay until they have, for at most {} hours",
+                    silent,
+                    TimeUnit.MILLISECONDS.toHours(PATIENCE_MS));
+        }
+        return clock.steadyMs() < patienceEndMs.getAsLong();
+    }
+
+    /** Returns all notes, of which one is this broker's. */
+    private List<RetentionNote> exchange(StoreLayout layout) throws IOException {
+        var notes = list(layout);
+        var wanted = StoreRetention.of(key -> key.isSetIn(file) ? key.valueIn(file) : highest(key, notes));
+        var own = notes.stream()
+                .filter(note -> isOwn(note) && note.retention().equals(wanted) && ageMs(note) < RENEWAL_MS)
+                .findFirst()
+                .orElseGet(() -> RetentionNote.of(layout, file.nodeId(), clock.nowMs(), wanted));
+        if (!notes.contains(own)) {
+            store.put(own.key(), TEXT);
+            notes.add(own);
+        }
+        delete(notes, note -> isOwn(note) && !note.equals(own));
+        return notes;
+    }
+
+    private List<RetentionNote> list(StoreLayout layout) throws IOException {
+        var notes = new ArrayList<RetentionNote>();
+        store.list(layout.retention(), page -> {
+            page.forEach(object -> RetentionNote.ofKey(layout, object.key()).ifPresent(notes::add));
+            if (notes.size() > MAX_NOTES) {
+                throw new IOException("The folder " + layout.retention() + " has more than " + MAX_NOTES + " objects");
+            }
+            return true;
+        });
+        return notes;
+    }
+
+    /** Removes them from the list too. */
+    private void delete(List<RetentionNote> notes, Predicate<RetentionNote> which) throws IOException {
+        for (var note : notes.stream().filter(which).toList()) {
+            store.delete(List.of(note.key()));
+            notes.remove(note);
+        }
+    }
+
+    private StoreRetention adopt(List<RetentionNote> notes) {
+        var found = StoreRetention.of(key -> highest(key, notes));
+        for (var key : RetentionKey.values()) {
+            var before = lastWarned.put(key, found.get(key));
+            if (found.get(key) > key.valueIn(file)
+                    && !Long.valueOf(found.get(key)).equals(before)) {
+                warn(key, found.get(key), notes);
+            }
+        }
+        last = found;
+        return found;
+    }
+
+    private void warn(RetentionKey key, long value, List<RetentionNote> notes) {
+        var holders = new TreeSet<Integer>();
+        notes.stream().filter(note -> note.retention().get(key) == value).forEach(note -> holders.add(note.brokerId()));
+        LOG.warn(
+                "The cluster keeps {}={}, which the brokers {} have noted in the store, although the file of this broker {}."
+                        + " Set the same value in the files of all brokers. Only that shortens it",
+                key,
+                value,
+                holders,
+                key.isSetIn(file) ? "says " + key.valueIn(file) : "lacks the key");
+    }
+
+    private long highest(RetentionKey key, List<RetentionNote> notes) {
+        return notes.stream().mapToLong(note -> note.retention().get(key)).reduce(key.valueIn(file), Math::max);
+    }
+
+    private boolean isOwn(RetentionNote note) {
+        return note.brokerId() == file.nodeId();
+    }
+
+    /** A note from a clock that was far ahead must lapse too. */
+    private long ageMs(RetentionNote note) {
+        return Math.abs(clock.nowMs() - note.timeMs());
+    }
+}

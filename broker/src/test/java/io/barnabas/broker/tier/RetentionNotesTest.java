@@ -1,0 +1,116 @@
+package io.barnabas.broker.tier;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.tier.StoreRetention.RetentionKey;
+import io.barnabas.protocol.tier.StoreLayout;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.remote.DirectoryObjectStore;
+import io.barnabas.storage.remote.ObjectStore;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** What takes hours or days. {@code DifferingFilesTest} has whole brokers. */
+class RetentionNotesTest {
+    private static final StoreLayout LAYOUT = new StoreLayout("shop.0123456789abcdef");
+    private static final String WEEKS = "remote.backup.keep.weeks";
+
+    private final ObjectStore store = new DirectoryObjectStore(new SimulatedDisk(), Path.of("/store"));
+    private long nowMs = 1_800_000_000_000L;
+
+    /** Starts one of the registered brokers 1 and 2. */
+    private RetentionNotes start(int brokerId, Map<String, String> keys) throws IOException {
+        var file = new HashMap<>(keys);
+        file.put("process.roles", "broker");
+        file.put("node.id", Integer.toString(brokerId));
+        file.put("listeners", "PLAINTEXT://localhost:9092");
+        file.put("controller.listener.names", "CONTROLLER");
+        file.put("controller.quorum.voters", "9@localhost:9093");
+        var notes = new RetentionNotes(store, () -> nowMs, BrokerConfig.of(file), () -> Set.of(1, 2));
+        notes.read(LAYOUT);
+        return notes;
+    }
+
+    private static Optional<Long> weeks(RetentionNotes deleter) throws IOException {
+        return deleter.settle(LAYOUT).map(retention -> retention.get(RetentionKey.KEEP_WEEKS));
+    }
+
+    private int objects() throws IOException {
+        return store.list(LAYOUT.retention(), "").size();
+    }
+
+    @Test
+    void aForgottenBrokerLosesItsSayAfterAWeek() throws IOException {
+        start(2, Map.of(WEEKS, "500"));
+        var first = start(1, Map.of(WEEKS, "1"));
+        nowMs += RetentionNotes.VALID_MS - 1;
+        assertEquals(Optional.of(500L), weeks(first));
+        nowMs++;
+        assertEquals(Optional.empty(), weeks(first));
+        nowMs += RetentionNotes.PATIENCE_MS;
+        assertEquals(Optional.of(1L), weeks(first));
+        assertEquals(1, objects());
+    }
+
+    @Test
+    void aRunningBrokerKeepsItsSayWithOneObject() throws IOException {
+        var second = start(2, Map.of(WEEKS, "4"));
+        var first = start(1, Map.of(WEEKS, "1"));
+        for (long endMs = nowMs + 2 * RetentionNotes.VALID_MS; nowMs < endMs; nowMs += RetentionNotes.CHECK_MS) {
+            assertEquals(Optional.of(4L), weeks(first));
+            second.read(LAYOUT);
+        }
+        assertEquals(2, objects());
+    }
+
+    @Test
+    void theFirstBrokerToReturnFromALongOutageWaitsForTheOthers() throws IOException {
+        start(2, Map.of(WEEKS, "4"));
+        nowMs += 2 * RetentionNotes.VALID_MS;
+        var first = start(1, Map.of(WEEKS, "0"));
+        assertEquals(Optional.empty(), weeks(first));
+        start(2, Map.of(WEEKS, "4"));
+        assertEquals(Optional.of(4L), weeks(first));
+    }
+
+    @Test
+    void aBrokerWithoutAStoreDelaysDeletionsOnlyOnce() throws IOException {
+        var first = start(1, Map.of());
+        assertEquals(Optional.empty(), weeks(first));
+        for (int i = 0; i < 2; i++) {
+            nowMs += RetentionNotes.PATIENCE_MS;
+            assertEquals(Optional.of(0L), weeks(first));
+        }
+    }
+
+    @Test
+    void foreignObjectsAreLeftAloneAndNotesOfLaterReleasesCount() throws IOException {
+        for (var name : List.of("README", "2-1-2", "2-1-0-0-0-" + "9".repeat(20), "2-" + nowMs + "-0-0-0-4-77")) {
+            store.put(LAYOUT.retention() + name, new byte[1]);
+        }
+        assertEquals(Optional.of(4L), weeks(start(1, Map.of(WEEKS, "0"))));
+        assertEquals(5, objects());
+    }
+
+    @Test
+    void theLogNamesADifferenceOnce() throws IOException {
+        try (var log = CapturedLog.of(RetentionNotes.class.getName())) {
+            start(2, Map.of(WEEKS, "4"));
+            start(1, Map.of(WEEKS, "1")).read(LAYOUT);
+            assertEquals(
+                    List.of("WARN The cluster keeps remote.backup.keep.weeks=4, which the brokers [2] have noted in the"
+                            + " store, although the file of this broker says 1. Set the same value in the files of all"
+                            + " brokers. Only that shortens it"),
+                    log.lines("The cluster keeps"));
+        }
+    }
+}
