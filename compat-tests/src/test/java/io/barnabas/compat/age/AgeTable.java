@@ -27,7 +27,7 @@ final class AgeTable {
         this.ours = ours;
         this.kafkas = kafkas;
         text.append(String.format(
-                Locale.ROOT, ROW, "mean", "third quarter", "last quarter", "Kafka's", "ratio", "verdict"));
+                Locale.ROOT, ROW, "median", "third quarter", "last quarter", "Kafka's", "ratio", "verdict"));
         addRow(PaceMeter.PACE, "");
         ours.figures().forEach(figure -> addRow(figure, time.showsTrends() ? judge(figure) : "too short to judge"));
     }
@@ -58,12 +58,12 @@ final class AgeTable {
     }
 
     private Optional<Double> ofKafka(Figure figure) {
-        return kafkas.flatMap(all -> all.trend(figure, time)).map(Trend::meanOfSecondHalf);
+        return kafkas.flatMap(all -> all.trend(figure, time)).map(Trend::ofSecondHalf);
     }
 
     private Optional<Double> ratio(Figure figure) {
         return ours.trend(figure, time)
-                .flatMap(trend -> ofKafka(figure).map(kafka -> trend.meanOfSecondHalf() / Math.max(1, kafka)));
+                .flatMap(trend -> ofKafka(figure).map(kafka -> trend.ofSecondHalf() / Math.max(1, kafka)));
     }
 
     private void addRow(Figure figure, String verdict) {
@@ -72,8 +72,8 @@ final class AgeTable {
                 Locale.ROOT,
                 ROW,
                 figure,
-                show("%.0f", trend.map(known -> known.third().mean())),
-                show("%.0f", trend.map(known -> known.last().mean())),
+                show("%.0f", trend.map(known -> (double) known.third().median())),
+                show("%.0f", trend.map(known -> (double) known.last().median())),
                 show("%.0f", ofKafka(figure)),
                 show("%.2f", ratio(figure)),
                 verdict));

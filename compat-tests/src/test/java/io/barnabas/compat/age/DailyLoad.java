@@ -39,15 +39,23 @@ final class DailyLoad implements AutoCloseable {
     private void run(String name, Activity activity) {
         try {
             for (int day = 0; awaitBeginOf(day); day++) {
-                activity.live(day);
+                live(name, activity, day);
                 reached.put(name, day + 1);
             }
-        } catch (Exception | AssertionError e) {
-            findings.add(name, "failed on day " + reached.get(name) + ": " + e);
-            e.printStackTrace();
+        } catch (InterruptedException e) {
+            findings.add(name, "was interrupted");
         } finally {
             reached.remove(name);
             activity.end();
+        }
+    }
+
+    /** The activity goes on after a failure, so that the other figures keep their meaning. */
+    private void live(String name, Activity activity, int day) {
+        try {
+            activity.live(day);
+        } catch (Exception | AssertionError e) {
+            findings.failed(name, day, e);
         }
     }
 

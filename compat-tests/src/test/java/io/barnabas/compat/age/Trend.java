@@ -15,12 +15,10 @@ import java.util.stream.Stream;
  */
 record Trend(Quarter second, Quarter third, Quarter last) {
     /** @param floor the value that a tenth of the samples is below */
-    record Quarter(long floor, long median, double mean) {
+    record Quarter(long floor, long median) {
         static Quarter of(List<Long> values) {
             var sorted = values.stream().sorted().toList();
-            long sum = sorted.stream().mapToLong(Long::longValue).sum();
-            return new Quarter(
-                    sorted.get(sorted.size() / 10), sorted.get(sorted.size() / 2), sum / (double) sorted.size());
+            return new Quarter(sorted.get(sorted.size() / 10), sorted.get(sorted.size() / 2));
         }
     }
 
@@ -48,7 +46,7 @@ record Trend(Quarter second, Quarter third, Quarter last) {
         return level.applyAsLong(last) > before + unit.allowance(before);
     }
 
-    double meanOfSecondHalf() {
-        return (third.mean + last.mean) / 2;
+    double ofSecondHalf() {
+        return (third.median + last.median) / 2.0;
     }
 }
