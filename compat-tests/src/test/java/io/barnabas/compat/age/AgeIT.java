@@ -23,7 +23,9 @@ class AgeIT {
         var findings = new ArrayList<String>();
         var run = AgeRun.of("barnabas", Product.BARNABAS, time, false);
         var ours = samplesOf(run, "barnabas.samples", home, findings);
-        var kafkas = samplesOf(AgeRun.of("kafka", Product.APACHE_KAFKA, time, false), "kafka.samples", home, findings);
+        // Kafka is only the yardstick, so its findings are just printed.
+        var peer = AgeRun.of("kafka", Product.APACHE_KAFKA, time, false);
+        var kafkas = samplesOf(peer, "kafka.samples", home, new ArrayList<>());
         new AgeTable(time, ours, Optional.of(kafkas)).conclude(run, findings);
     }
 

@@ -43,8 +43,7 @@ record AgeRun(Product product, Timescale time, boolean hasStore, Path folder) {
     }
 
     private List<String> liveQuietly(Path home) throws Exception {
-        // Kafka is only the yardstick, and has answered a consumer with UNKNOWN_SERVER_ERROR on a busy machine.
-        var findings = new Findings(product != Product.APACHE_KAFKA);
+        var findings = new Findings();
         var store = hasStore ? Optional.of(Files.createDirectories(home.resolve("store"))) : Optional.<Path>empty();
         try (var cluster = AgingCluster.start(product, time, home, store)) {
             try (var load = new DailyLoad(time, findings)) {

@@ -51,8 +51,13 @@ final class AgeTable {
         boolean isLog = figure.unit() == Figure.Unit.BYTES && !figure.subject().equals(DiskMeter.OTHER_FILES);
         // If Kafka's days were longer, its retention held fewer of them.
         double mostTimes = MOST_TIMES_KAFKA * Math.max(1, ratio(PaceMeter.PACE).orElse(1.0));
-        if (isLog && ratio(figure).orElse(0.0) > mostTimes) {
-            faults.add("OVER TWICE KAFKA'S");
+        if (isLog && kafkas.isPresent()) {
+            var ratio = ratio(figure);
+            if (ratio.isEmpty()) {
+                faults.add("KAFKA HAS NO SAMPLES");
+            } else if (ratio.get() > mostTimes) {
+                faults.add("OVER TWICE KAFKA'S");
+            }
         }
         return faults;
     }

@@ -2,11 +2,9 @@ package io.barnabas.compat.age;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What went wrong in a run, and how often each check was made. It keeps one example for each subject. Thread-safe. */
@@ -14,8 +12,6 @@ final class Findings {
     private final Map<String, String> examples = new LinkedHashMap<>();
     private final Map<String, Integer> counts = new HashMap<>();
     private final List<Check> checks = new ArrayList<>();
-    private final Set<String> failing = new HashSet<>();
-    private final boolean failuresCount;
 
     /** A rule about what one client reads. */
     final class Check {
@@ -54,18 +50,10 @@ final class Findings {
         }
     }
 
-    /** @param failuresCount whether a client that fails is a finding. What readers get is always one */
-    Findings(boolean failuresCount) {
-        this.failuresCount = failuresCount;
-    }
-
     synchronized void failed(String activity, int day, Throwable failure) {
-        if (failing.add(activity)) {
-            System.out.println("The first failure of " + activity + ", on day " + day + ":");
+        add(activity, "failed on day " + day + ": " + failure);
+        if (counts.get(activity) == 1) {
             failure.printStackTrace(System.out);
-        }
-        if (failuresCount) {
-            add(activity, "failed on day " + day + ": " + failure);
         }
     }
 
