@@ -15,6 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class AgeTable {
     private static final String ROW = "%-40s %13s %13s %10s %6s  %s%n";
     private static final double MOST_TIMES_KAFKA = 2;
+    /** Little but markers stays in this log, and they wait for all replicas, so they outlive twice as many compactions. */
+    private static final String LOG_OF_MARKERS = "__consumer_offsets-" + GroupKind.partitionOf(Payments.GROUP);
 
     private final Timescale time;
     private final Samples ours;
@@ -50,13 +52,15 @@ final class AgeTable {
         }
         boolean isLog = figure.unit() == Figure.Unit.BYTES && !figure.subject().equals(DiskMeter.OTHER_FILES);
         // If Kafka's days were longer, its retention held fewer of them.
-        double mostTimes = MOST_TIMES_KAFKA * Math.max(1, ratio(PaceMeter.PACE).orElse(1.0));
+        double mostTimes = MOST_TIMES_KAFKA
+                * Math.max(1, ratio(PaceMeter.PACE).orElse(1.0))
+                * (figure.subject().equals(LOG_OF_MARKERS) ? 2 : 1);
         if (isLog && kafkas.isPresent()) {
             var ratio = ratio(figure);
             if (ratio.isEmpty()) {
                 faults.add("KAFKA HAS NO SAMPLES");
             } else if (ratio.get() > mostTimes) {
-                faults.add("OVER TWICE KAFKA'S");
+                faults.add("TOO LARGE BESIDE KAFKA'S");
             }
         }
         return faults;

@@ -9,7 +9,8 @@ record Figure(String subject, Unit unit) implements Comparable<Figure> {
     enum Unit {
         BYTES(0.15, 2048),
         FILES(0.15, 8),
-        HEAP_BYTES(0, 256 << 10),
+        /** The timers of JRaft's thread pools fill samples of about 650 KiB, some of them only in many minutes. */
+        HEAP_BYTES(0, 768 << 10),
         DESCRIPTORS(0.1, 5),
         MAPPINGS(0, 10),
         THREADS(0, 3),

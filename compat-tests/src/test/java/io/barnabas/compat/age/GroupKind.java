@@ -46,7 +46,7 @@ enum GroupKind {
         return partitionOf(name) == partitionOf(Payments.GROUP) ? id(name + "x") : name;
     }
 
-    private static int partitionOf(String group) {
+    static int partitionOf(String group) {
         return Utils.abs(group.hashCode()) % ScaledSettings.INTERNAL_PARTITIONS;
     }
 

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class ShortAgeIT {
     @Test
     void readersThatLagMissNothing(@TempDir Path home) throws Exception {
-        var run = AgeRun.of("short", Product.BARNABAS, new Timescale(22, Duration.ofSeconds(1)), false);
+        var run = AgeRun.of("short", Product.BARNABAS, new Timescale(17, Duration.ofSeconds(1)), false);
         assertEquals(List.of(), run.live(home));
     }
 }

@@ -85,7 +85,7 @@ class TrendTest {
 
     @Test
     void slowLeaksOfAProcessGrow() {
-        assertTrue(grows(Figure.Unit.HEAP_BYTES, day -> 20e6 + day % 7 * 50e3 + 4096.0 * day));
+        assertTrue(grows(Figure.Unit.HEAP_BYTES, day -> 20e6 + day % 7 * 50e3 + 10_240.0 * day));
         assertTrue(grows(Figure.Unit.SERIES, day -> 2000 + day / 3.0));
         assertTrue(grows(Figure.Unit.THREADS, day -> 40 + day / 15.0));
         assertFalse(grows(Figure.Unit.HEAP_BYTES, day -> 20e6 + day % 7 * 500e3));
