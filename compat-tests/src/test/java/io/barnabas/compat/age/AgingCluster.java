@@ -70,6 +70,8 @@ final class AgingCluster implements AutoCloseable {
         nodes.get(0).configure(Map.of("admin.listeners", "127.0.0.1:" + ports.get(0)));
         if (store.isPresent()) {
             nodes.get(0).configure(Map.of("schema.registry.listeners", "http://127.0.0.1:" + ports.get(1)));
+            // The cache of the uploads' indexes is a share of the heap, and must be full in the first half.
+            nodes.forEach(node -> node.addJvmOption("-Xmx128m"));
             // Only a distribution has the libraries for schemas.
             if (System.getProperty("barnabas.home") == null) {
                 var distribution = Build.in(Build.SOURCES).distribution();
