@@ -74,12 +74,13 @@ final class StallSearch {
         var pointer = replica.pointer();
         var settings = replica.settings();
         long firstEnd = view.segmentEndOffset(0);
-        if (!settings.copyDisabled()
+        // The log start of the others moves without the store.
+        boolean hasLocalRetention = !config.compact() && !settings.backupOnly() && !settings.copyDisabled();
+        if (hasLocalRetention
                 && pointer.endOffset() < firstEnd
                 && replica.localRetentionEnd(nowMs) >= firstEnd) {
             return Optional.of(Obstacle.notUploaded(pointer.endOffset()));
         }
-        boolean hasLocalRetention = !config.compact() && !settings.backupOnly() && !settings.copyDisabled();
         var local = RetentionObstacles.find(
                 view, hasLocalRetention ? settings.localRetentionMs() : config.retentionMs(), nowMs);
         // Only the store knows how old the upload is. This timestamp at least doubles the retention of all after it.

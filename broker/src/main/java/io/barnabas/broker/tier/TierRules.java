@@ -1,5 +1,6 @@
 package io.barnabas.broker.tier;
 
+import io.barnabas.storage.log.LogConfig;
 import io.barnabas.broker.partition.TierSettings;
 import io.barnabas.storage.remote.UploadSummary;
 import io.barnabas.storage.remote.UploadWriter;
@@ -92,8 +93,10 @@ final class TierRules {
      * @param wasCompacted whether compaction has made progress since then
      */
     static boolean isRewriteDue(
-            long uploadedBytes, long localBytes, long uploadedAgoMs, boolean wasCompacted, long maxCompactionLagMs) {
-        boolean isLarge = uploadedBytes >= MIN_REWRITTEN_BYTES && uploadedBytes / 2 >= localBytes;
-        return wasCompacted && (isLarge || uploadedAgoMs >= maxCompactionLagMs);
+            long uploadedBytes, long localBytes, long uploadedAgoMs, boolean wasCompacted, LogConfig config) {
+        // A small log is not worth it after each compaction, but its objects must not pile up for years either.
+        boolean isWorthIt = uploadedBytes >= MIN_REWRITTEN_BYTES || uploadedAgoMs >= config.segmentMs();
+        boolean hasDoubled = uploadedBytes / 2 >= localBytes;
+        return wasCompacted && ((hasDoubled && isWorthIt) || uploadedAgoMs >= config.maxCompactionLagMs());
     }
 }

@@ -102,7 +102,7 @@ final class UploadSchedule {
                         view.sizeBytes() - view.bytesFrom(pointer.endOffset()),
                         context.clock().nowMs() - Math.max(rewrittenMs, pointer.rewrittenMs()),
                         log.cleanedOffset() > rewrittenCleanedOffset,
-                        log.config().maxCompactionLagMs());
+                        log.config());
     }
 
     synchronized void uploadedAnew(long cleanedOffset) {
