@@ -11,7 +11,6 @@ import io.barnabas.storage.runtime.Clock;
 
 /** Tells the metrics and the doctor of the logs whose retention or compaction is stuck. Any thread. */
 public final class StallReports {
-    /** Only so many are named, those that have been stuck the longest. */
     private static final int MAX_NAMED = 1_000;
 
     private final StalledLogs stalled;

@@ -64,7 +64,7 @@ final class StallSearch {
         }
         var tiered = partition.tierWithPointer();
         return tiered == null
-                ? RetentionObstacles.find(log.view(), log.config().retentionMs(), nowMs)
+                ? RetentionObstacles.find(log, log.config().retentionMs(), nowMs)
                 : tieredRetention(tiered);
     }
 
@@ -81,8 +81,7 @@ final class StallSearch {
                 && replica.localRetentionEnd(nowMs) >= firstEnd) {
             return Optional.of(Obstacle.notUploaded(pointer.endOffset()));
         }
-        var local = RetentionObstacles.find(
-                view, hasLocalRetention ? settings.localRetentionMs() : config.retentionMs(), nowMs);
+        var local = RetentionObstacles.find(replica.log(), hasLocalRetention ? settings.localRetentionMs() : config.retentionMs(), nowMs);
         // Only the store knows how old the upload is. This timestamp at least doubles the retention of all after it.
         boolean holdsUploads = config.expiresByTime()
                 && view.logStartOffset() < view.localStartOffset()

@@ -1,5 +1,6 @@
 package io.barnabas.broker.partition;
 
+import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ public final class StalledLogs {
         this.compaction = compaction;
     }
 
-    /** As of the last check, the oldest first. */
+    /** As of the last check, with the topics in turns, so that one with many partitions hides no other. */
     public List<LogStall> all() {
         return stalls;
     }
@@ -66,9 +67,19 @@ public final class StalledLogs {
             next.put(task, known);
         }
         watched = next;
-        stuck.sort(Comparator.comparingLong(LogStall::sinceMs));
-        stalls = List.copyOf(stuck);
-        warnOf(toWarnOf);
+        stalls = inTurns(stuck);
+        warnOf(inTurns(toWarnOf));
+    }
+
+    private static List<LogStall> inTurns(List<LogStall> stalls) {
+        var counts = new HashMap<String, Integer>();
+        var turns = new TreeMap<Integer, List<LogStall>>();
+        stalls.sort(Comparator.comparingLong(LogStall::sinceMs));
+        for (var stall : stalls) {
+            int turn = counts.merge(stall.partition().topic(), 1, Integer::sum);
+            turns.computeIfAbsent(turn, first -> new ArrayList<>()).add(stall);
+        }
+        return turns.values().stream().flatMap(List::stream).toList();
     }
 
     /** A cause that passes by itself counts anew whenever the work has got further. */

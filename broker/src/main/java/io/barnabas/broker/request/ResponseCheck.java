@@ -404,6 +404,7 @@ final class ResponseCheck {
                                 && response.health().heapBytes() == 0)
                         || mayOnCluster(DESCRIBE))
                 && all(response.health().topicsWithoutBackup(), topic -> may(DESCRIBE, TOPIC, topic))
+                && all(response.health().stalledLogs(), log -> may(DESCRIBE, TOPIC, log.topicName()))
                 && all(
                         response.offsetTimes(),
                         times -> may(DESCRIBE, GROUP, times.groupId()) && may(DESCRIBE, TOPIC, times.topicName()))

@@ -278,8 +278,8 @@ public final class TierLeader {
 
     /** The first pointer with records must not end in the compacted part, as a cut or a new leader's high watermark may. */
     private void beginCompacted(long limit) {
-        long cleanedOffset = replica.log().cleanedOffset();
-        long compactedEnd = cleanedOffset <= replica.log().view().logEndOffset() ? cleanedOffset : 0;
+        long reach = replica.log().compactionReach();
+        long compactedEnd = reach <= replica.log().view().logEndOffset() ? reach : 0;
         cuts.voidCompacted(compactedEnd);
         if (limit >= compactedEnd) {
             uploads.begin(

@@ -1,5 +1,6 @@
 package io.barnabas.broker.partition;
 
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -34,6 +35,14 @@ class StalledLogsTest {
         assertEquals(4 * PATIENCE_MS, stalled.all().get(0).sinceMs());
         stalled.update(List.of(), 6 * PATIENCE_MS);
         assertEquals(List.of(), stalled.all());
+    }
+
+    @Test
+    void aTopicWithManyPartitionsHidesNoOther() {
+        see(Obstacle.futureTimestamp(1, 0), 30, 0);
+        var later = new LogStall(new TopicPartition("other", 0), LogStall.Work.COMPACTION, Obstacle.error(0, ""), 1);
+        stalled.update(Stream.concat(stalled.all().stream(), Stream.of(later)).toList(), 1);
+        assertEquals(later, stalled.all().get(1));
     }
 
     @Test

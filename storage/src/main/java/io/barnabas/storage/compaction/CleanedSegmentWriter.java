@@ -39,14 +39,14 @@ final class CleanedSegmentWriter {
         }
     }
 
-    /** Makes the segment complete and durable. */
-    void finish(AgeKeeper age) throws IOException {
+    /** Makes the segment complete and durable, with a file of this date. */
+    void finish(long modifiedMs) throws IOException {
         writeOut();
         if (cleaned.sizeBytes() == 0) {
             cleaned.createFiles();
         }
         cleaned.seal();
-        age.dateFileOf(cleaned);
+        cleaned.log().backdate(modifiedMs);
         cleaned.force(true);
     }
 

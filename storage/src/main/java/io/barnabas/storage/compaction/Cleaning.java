@@ -104,7 +104,8 @@ final class Cleaning {
         producers = context.onOwner(log, log::lastRecords);
         filter = newFilter(transactions, limit);
         makeDurable();
-        for (var group : SegmentGroups.of(source(endOffset), plan.config(), plan.firstUncleanableOffset())) {
+        log.compactsUpTo(endOffset);
+        for (var group : SegmentGroups.of(source(endOffset), plan)) {
             clean(group);
         }
         if (leftOut != null) {
@@ -165,13 +166,15 @@ final class Cleaning {
         }
         long sourceBytes = group.stream().mapToLong(Segment::sizeBytes).sum();
         var reserve = log.directory().reserve();
-        if (leftOut == null && sourceBytes <= reserve.roomToCompact()) {
+        if (leftOut == null && !reserve.refusesClients() && sourceBytes <= reserve.roomToCopy()) {
             replace(group);
             return;
         }
         log.deleteRetiredFiles();
-        // After a segment was left out, the compaction must be repeated anyway. Until then it only frees space.
-        if (keepsAtMost(group, Math.min(reserve.roomToCompact(), leftOut == null ? Long.MAX_VALUE : sourceBytes - 1))) {
+        var trial = trial(group, reserve.roomToCompact());
+        if (!trial.changes) {
+            pass(group);
+        } else if (trial.leftBytes >= 0) {
             replace(group);
             log.deleteRetiredFiles();
         } else if (group.size() > 1) {
@@ -183,18 +186,35 @@ final class Cleaning {
         }
     }
 
+    /** What a compaction of some segments would do. */
+    private static final class Trial {
+        boolean changes;
+        /** Negative if what stays does not fit. */
+        long leftBytes;
+    }
+
     /** Counts before anything is written, because a hopeless attempt would take the free space from all other topics. */
-    private boolean keepsAtMost(List<Segment> group, long maxBytes) throws IOException, CleaningStoppedException {
+    private Trial trial(List<Segment> group, long roomBytes) throws IOException, CleaningStoppedException {
         var known = transactions.copy();
-        var trial = newFilter(known, leftOut == null ? limit : RemovalLimit.UNKNOWN);
-        var age = new AgeKeeper(group, plan.config(), context.nowMs());
-        long[] leftBytes = {maxBytes};
+        var trialFilter = newFilter(known, leftOut == null ? limit : RemovalLimit.UNKNOWN);
+        var trial = new Trial();
+        trial.leftBytes = roomBytes;
         scan(group, known, batch -> {
-            var kept = keptOf(batch, trial, age);
-            leftBytes[0] -= kept == null ? 0 : kept.remaining();
-            return leftBytes[0] >= 0;
+            var kept = trialFilter.filter(batch);
+            trial.changes |= !batch.bytes().equals(kept);
+            trial.leftBytes -= kept == null ? 0 : kept.remaining();
+            return !trial.changes || trial.leftBytes >= 0;
         });
-        return leftBytes[0] >= 0;
+        return trial;
+    }
+
+    /** Only takes note of segments that stay as they are. */
+    private void pass(List<Segment> group) throws IOException, CleaningStoppedException {
+        transactions.keepIn(null);
+        scan(group, transactions, batch -> {
+            var unused = filter.filter(batch);
+            return true;
+        });
     }
 
     /** The segment may have records that later tombstones and markers belong to, so these must all stay. */
@@ -203,11 +223,7 @@ final class Cleaning {
             leftOut = segment;
             filter = newFilter(transactions, RemovalLimit.UNKNOWN);
         }
-        transactions.keepIn(null);
-        scan(List.of(segment), transactions, batch -> {
-            var unused = batch.isControl() ? transactions.isNeedless(batch) : transactions.isAborted(batch);
-            return true;
-        });
+        pass(List.of(segment));
     }
 
     private void replace(List<Segment> group) throws IOException, CleaningStoppedException {
@@ -248,11 +264,10 @@ final class Cleaning {
 
     private void write(List<Segment> group, Segment cleaned) throws IOException, CleaningStoppedException {
         var writer = new CleanedSegmentWriter(cleaned, plan, out);
-        var age = new AgeKeeper(group, plan.config(), context.nowMs());
         transactions.keepIn(cleaned.transactionIndex());
         scan(group, transactions, batch -> {
             bytesRead += batch.sizeBytes();
-            var kept = keptOf(batch, filter, age);
+            var kept = filter.filter(batch);
             if (kept != null) {
                 context.throttle(kept.remaining());
                 bytesWritten += kept.remaining();
@@ -260,12 +275,17 @@ final class Cleaning {
             }
             return true;
         });
-        writer.finish(age);
+        writer.finish(newestOffsetMs(group));
     }
 
-    private static ByteBuffer keptOf(RecordBatch batch, BatchFilter filter, AgeKeeper age) throws IOException {
-        var kept = filter.filter(batch);
-        return kept != null ? kept : age.inPlaceOf(batch);
+    /** If the new segment seemed older, retention would pass consumers that are within it. */
+    private long newestOffsetMs(List<Segment> group) throws IOException {
+        long newestMs = 0;
+        for (var segment : group) {
+            newestMs = Math.max(newestMs, plan.view().newestOffsetMs(segment));
+        }
+        // A replaced record from the future must not hold retention back.
+        return Math.min(newestMs, context.nowMs());
     }
 
     private void scan(List<Segment> group, CleanedTransactions known, CheckedBatches.Reader reader)

@@ -15,7 +15,6 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.Throttle;
-import io.barnabas.storage.log.CompactionLeftovers;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.WaitingBytes;
 import io.barnabas.storage.runtime.Clock;
@@ -233,7 +232,7 @@ public final class Compactor {
             return Optional.empty();
         }
         failures.keySet().removeIf(log -> log.isGone() || !log.config().compact());
-        samples.keySet().removeIf(log -> log.isGone() || isCounted(log));
+        samples.keySet().removeIf(log -> log.isGone() || log.remains().isCounted());
         long nowMs = clock.nowMs();
         lastRunMs = nowMs;
         CompactionNeed best = null;
@@ -277,7 +276,11 @@ public final class Compactor {
         try {
             var plan = CompactionPlan.of(log, nowMs);
             var limit = limits.apply(log);
-            return CompactionNeed.of(plan, waiting(plan, limit), limit, nowMs);
+            var need = CompactionNeed.of(plan, waiting(plan, limit), limit, nowMs);
+            if (need.callsForRoll(nowMs)) {
+                owners.execute(log, () -> roll(plan));
+            }
+            return need;
         } catch (IOException e) {
             LOG.debug("Cannot check whether {} needs a compaction; the next run tries again", log, e);
             return null;
@@ -287,18 +290,26 @@ public final class Compactor {
         }
     }
 
-    private List<WaitingBytes> waiting(CompactionPlan plan, RemovalLimit limit) throws IOException {
+    private void roll(CompactionPlan plan) {
         var log = plan.log();
-        if (isCounted(log) || plan.cleanBytes() == 0 || !limit.isLevelWith(plan.firstDirtyOffset())) {
-            return log.remains().waiting();
+        try {
+            if (!log.isGone() && !log.isMoving() && !log.hasUnwritten() && log.view() == plan.view()) {
+                log.skipTo(plan.view().logEndOffset(), clock.nowMs());
+            }
+        } catch (StorageException e) {
+            LOG.debug("Cannot roll {}; the next run tries again", log, e);
         }
-        if (!samples.containsKey(log)) {
-            samples.put(log, WaitingSample.of(plan));
-        }
-        return samples.get(log);
     }
 
-    private static boolean isCounted(PartitionLog log) {
-        return !log.remains().equals(CompactionLeftovers.UNKNOWN);
+    private List<WaitingBytes> waiting(CompactionPlan plan, RemovalLimit limit) throws IOException {
+        var log = plan.log();
+        var remains = log.remains();
+        if (remains.isCounted()) {
+            return remains.waiting();
+        }
+        if (!samples.containsKey(log) && plan.cleanBytes() > 0 && limit.isLevelWith(plan.firstDirtyOffset())) {
+            samples.put(log, WaitingSample.of(plan));
+        }
+        return samples.getOrDefault(log, List.of());
     }
 }

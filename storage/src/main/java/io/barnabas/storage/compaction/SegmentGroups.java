@@ -6,7 +6,6 @@ import java.util.List;
 
 import io.barnabas.storage.index.OffsetIndex;
 import io.barnabas.storage.index.TimeIndex;
-import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.segment.Segment;
 
 /**
@@ -19,8 +18,9 @@ final class SegmentGroups {
 
     private SegmentGroups() {}
 
-    /** @param endOffset offset after the last record of the segments */
-    static List<List<Segment>> of(List<Segment> segments, LogConfig config, long endOffset) throws IOException {
+    static List<List<Segment>> of(List<Segment> segments, CompactionPlan plan) throws IOException {
+        var config = plan.config();
+        long endOffset = plan.firstUncleanableOffset();
         int maxBytes = config.segmentBytes();
         int maxIndexBytes = config.segmentIndexBytes();
         var groups = new ArrayList<List<Segment>>();
@@ -41,7 +41,7 @@ final class SegmentGroups {
                 if (bytes > maxBytes || indexBytes > maxIndexBytes || timeIndexBytes > maxIndexBytes || !offsetsFit) {
                     break;
                 }
-                if (period(next, config) != period(segments.get(from), config)) {
+                if (period(next, plan) != period(segments.get(from), plan)) {
                     break;
                 }
                 to++;
@@ -53,9 +53,10 @@ final class SegmentGroups {
     }
 
     /** The periods are fixed, so that merging again and again cannot keep old records young for ever. */
-    private static long period(Segment segment, LogConfig config) throws IOException {
+    private static long period(Segment segment, CompactionPlan plan) throws IOException {
+        var config = plan.config();
         return config.expiresByTime()
-                ? segment.largestTimestampMs() / Math.max(1, config.retentionMs() / PERIODS_IN_RETENTION)
+                ? plan.view().newestOffsetMs(segment) / Math.max(1, config.retentionMs() / PERIODS_IN_RETENTION)
                 : 0;
     }
 

@@ -268,24 +268,7 @@ final class LogReader {
             return TimestampOffset.NONE;
         }
         var found = firstRecord(view, index, max.offset(), 0, max.timestampMs());
-        return found != null ? found : newestRecord(view);
-    }
-
-    /** Reads all batch headers. Needed only if the largest timestamp is that of a batch that compaction has emptied. */
-    private static TimestampOffset newestRecord(LogView view) throws IOException {
-        long maxMs = -1;
-        for (int i = 0; i < view.segmentCount(); i++) {
-            if (view.sizeBytes(i) > 0 && view.segment(i).maxTimestamp().timestampMs() > maxMs) {
-                try (var headers = new BatchHeaders(view.segment(i).log(), 0, view.sizeBytes(i))) {
-                    while (headers.next()) {
-                        if (headers.sizeBytes() > RecordBatch.HEADER_SIZE_BYTES) {
-                            maxMs = Math.max(maxMs, headers.maxTimestampMs());
-                        }
-                    }
-                }
-            }
-        }
-        return maxMs < 0 ? TimestampOffset.NONE : offsetForTimestamp(view, maxMs);
+        return found == null ? TimestampOffset.NONE : found;
     }
 
     static long maxTimestampMs(LogView view) throws IOException {

@@ -47,6 +47,9 @@ final class LogState {
      */
     final long foundCleanedOffset;
 
+    /** See {@link PartitionLog#compactionReach}. */
+    volatile long compactionReach = PartitionLog.NEVER_CLEANED;
+
     /** See {@link PartitionLog#remains}. */
     volatile CompactionLeftovers remains = CompactionLeftovers.UNKNOWN;
     /** How often the log was truncated. */
@@ -135,7 +138,7 @@ final class LogState {
         }
     }
 
-    private boolean mayHaveGaps() {
+    boolean mayHaveGaps() {
         return config.compact() || cleanedOffset != PartitionLog.NEVER_CLEANED;
     }
 

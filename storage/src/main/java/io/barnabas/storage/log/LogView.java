@@ -210,16 +210,29 @@ public final class LogView {
         return low;
     }
 
-    /** The time from which retention counts the age of a segment; −1 for an active one without records. */
+    /** The largest timestamp of a segment; −1 for an active one without records. */
     long largestTimestampMs(int index) throws IOException {
         return index == segments.length - 1 && activeSizeBytes == 0 ? -1 : segments[index].largestTimestampMs();
     }
 
+    /**
+     * When the newest offset of a rolled segment in a compacted log was written. If compaction has removed its last
+     * records, the date of the file stands for them (decisions/0019).
+     */
+    public long newestOffsetMs(Segment rolled) throws IOException {
+        long largestMs = rolled.largestTimestampMs();
+        long modifiedMs = rolled.log().lastModifiedMs();
+        return modifiedMs > largestMs && rolled.readNextOffset() < segmentEndOffset(rolled.baseOffset())
+                ? modifiedMs
+                : largestMs;
+    }
+
     /** The facts about each segment that retention needs, oldest first. */
-    List<SegmentFacts> facts() throws IOException {
+    List<SegmentFacts> facts(boolean mayHaveGaps) throws IOException {
         var facts = new ArrayList<SegmentFacts>(segments.length);
         for (int i = 0; i < segments.length; i++) {
-            facts.add(new SegmentFacts(segments[i].baseOffset(), endOffset(i), sizeBytes(i), largestTimestampMs(i)));
+            long timeMs = mayHaveGaps && i + 1 < segments.length ? newestOffsetMs(segments[i]) : largestTimestampMs(i);
+            facts.add(new SegmentFacts(segments[i].baseOffset(), endOffset(i), sizeBytes(i), timeMs));
         }
         return facts;
     }

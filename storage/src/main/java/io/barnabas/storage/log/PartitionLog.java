@@ -550,6 +550,19 @@ public final class PartitionLog {
         return state.cleanedOffset;
     }
 
+    /**
+     * Records below this offset may have replaced older ones. It is above the cleaned offset while a compaction runs, and
+     * after one that was not completed. Thread-safe.
+     */
+    public long compactionReach() {
+        return Math.max(state.compactionReach, state.cleanedOffset);
+    }
+
+    /** Called by a compaction before it replaces its first segment. */
+    public void compactsUpTo(long offset) {
+        state.compactionReach = Math.max(state.compactionReach, offset);
+    }
+
     /** How often the log was truncated. A compaction that began before a truncation is not applied. Thread-safe. */
     public int truncations() {
         return state.truncations;
@@ -731,7 +744,7 @@ public final class PartitionLog {
     public long deletableUpTo(boolean delete, long retentionMs, long retentionBytes, long nowMs)
             throws StorageException {
         return fromView(now -> {
-            var facts = now.facts();
+            var facts = now.facts(delete && retentionMs >= 0 && state.mayHaveGaps());
             int count = Retention.deletable(
                     facts, delete, retentionMs, retentionBytes, now.localStartOffset(), now.highWatermark(), nowMs);
             return count == 0 ? facts.get(0).baseOffset() : facts.get(count - 1).nextOffset();

@@ -11,12 +11,13 @@ public final class RetentionObstacles {
     private RetentionObstacles() {}
 
     /** A negative retention is unlimited. */
-    public static Optional<Obstacle> find(LogView view, long retentionMs, long nowMs) throws IOException {
+    public static Optional<Obstacle> find(PartitionLog log, long retentionMs, long nowMs) throws IOException {
         if (retentionMs < 0) {
             return Optional.empty();
         }
         long expiredBeforeMs = nowMs - retentionMs;
-        var facts = view.facts();
+        var view = log.view();
+        var facts = view.facts(log.state().mayHaveGaps());
         var first = facts.get(0);
         if (first.nextOffset() <= view.localStartOffset()) {
             return Optional.empty();

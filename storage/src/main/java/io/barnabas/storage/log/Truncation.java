@@ -173,6 +173,7 @@ final class Truncation {
         log.truncations++;
         log.remains = CompactionLeftovers.UNKNOWN;
         log.cleanedOffset = Math.min(log.cleanedOffset, offset);
+        log.compactionReach = Math.min(log.compactionReach, offset);
     }
 
     /**

@@ -118,14 +118,16 @@ class CompactedAgeTest {
     }
 
     @Test
-    void theLargestTimestampIsThatOfARecord() throws IOException {
-        open(BOTH_POLICIES);
-        write(nowMs, "key");
-        write(nowMs - 2, "key");
-        write(nowMs - 1, "other");
+    void anOldRecordThatStaysDoesNotTakeNewerOffsetsWithIt() throws IOException {
+        open(BOTH_POLICIES.with().segmentMs(RETENTION_MS).build());
+        write(nowMs - 7 * DAY_MS, "once");
+        write(nowMs, "often");
+        roll();
+        write(nowMs + 3 * DAY_MS, "often");
         roll();
         compact();
-        assertEquals(2, log.offsetOfMaxTimestamp().offset());
+        assertEquals(0, log.deletableUpTo(nowMs + RETENTION_MS));
+        assertEquals(2, log.deletableUpTo(nowMs + RETENTION_MS + 1));
     }
 
     /** Some keys are written only once, so merged segments hold old records beside the gaps of new ones. */

@@ -104,9 +104,9 @@ class ObstaclesTest {
             log.append(Batches.of(record(NOW, "key", "value")), 0, AppendOrigin.CLIENT, NOW);
         }
         assertHeldBy(StallCause.UNCOMMITTED);
-        assertEquals(Optional.empty(), RetentionObstacles.find(log.view(), DAY_MS, NOW));
+        assertEquals(Optional.empty(), RetentionObstacles.find(log, DAY_MS, NOW));
         assertEquals(
-                Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log.view(), DAY_MS, NOW + 2 * DAY_MS));
+                Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log, DAY_MS, NOW + 2 * DAY_MS));
         log.advanceHighWatermark(3);
         assertGoesOn();
     }
@@ -129,7 +129,8 @@ class ObstaclesTest {
 
     @Test
     void aFullDisk() throws IOException {
-        write(NOW, NOW, NOW);
+        append(Batches.of(record(NOW, "key", "v"), record(NOW, "stays", "v")));
+        write(NOW, NOW);
         disk.usableBytes(0);
         assertHeldBy(StallCause.NO_SPACE);
         disk.usableBytes(1L << 40);
@@ -169,10 +170,10 @@ class ObstaclesTest {
         long futureMs = NOW + 400 * DAY_MS;
         write(futureMs, NOW);
         log.view().segment(0).log().backdate(NOW);
-        assertEquals(Optional.empty(), RetentionObstacles.find(log.view(), DAY_MS, NOW + DAY_MS));
-        assertEquals(Optional.empty(), RetentionObstacles.find(log.view(), -1, NOW + 2 * DAY_MS));
+        assertEquals(Optional.empty(), RetentionObstacles.find(log, DAY_MS, NOW + DAY_MS));
+        assertEquals(Optional.empty(), RetentionObstacles.find(log, -1, NOW + 2 * DAY_MS));
         assertEquals(
                 Optional.of(Obstacle.futureTimestamp(1, futureMs)),
-                RetentionObstacles.find(log.view(), DAY_MS, NOW + 2 * DAY_MS));
+                RetentionObstacles.find(log, DAY_MS, NOW + 2 * DAY_MS));
     }
 }

@@ -113,7 +113,7 @@ class TightDiskCompactionTest {
 
     @Test
     void laterSegmentsMakeRoomForOneThatDoesNotFit() throws IOException {
-        fillSegment("unique", SEGMENT_RECORDS);
+        fillSegment("most", SEGMENT_RECORDS - 1);
         fillSegment("key", 5);
         fillSegment("key", 5);
         var before = values();
@@ -128,7 +128,7 @@ class TightDiskCompactionTest {
         append(Batches.of(record(nowMs, "deleted", "value")));
         append(Batches.transactional(7, (short) 0, 0, record(nowMs, "aborted", "value")));
         append(Batches.transactional(8, (short) 0, 0, record(nowMs, "committed", "value")));
-        fillSegment("unique", SEGMENT_RECORDS);
+        fillSegment("most", SEGMENT_RECORDS - 1);
         append(Batches.of(record(nowMs, "deleted", null)));
         append(Batches.marker(7, (short) 0, false, nowMs));
         append(Batches.marker(8, (short) 0, true, nowMs));
@@ -144,12 +144,32 @@ class TightDiskCompactionTest {
         }
         assertTrue(log.sizeBytes() < CONFIG.segmentBytes(), "the second segment is compacted");
         assertEquals(PartitionLog.NEVER_CLEANED, log.cleanedOffset());
+        assertEquals(log.view().logEndOffset(), log.compactionReach());
+    }
+
+    @Test
+    void segmentsThatStayAsTheyAreNeedNoRoom() throws IOException {
+        fillSegment("unique", SEGMENT_RECORDS);
+        leaveFree(0);
+        compact();
+        assertEquals(SEGMENT_RECORDS, log.cleanedOffset());
+    }
+
+    @Test
+    void replacedFilesDoNotUseUpTheReserve() throws IOException {
+        for (int segment = 0; segment < 6; segment++) {
+            fillSegment("segment" + segment + "-", SEGMENT_RECORDS - 1);
+        }
+        leaveFree(RESERVE_BYTES + 380_000);
+        compact();
+        assertEquals(6 * SEGMENT_RECORDS, log.cleanedOffset());
+        assertFalse(log.directory().reserve().refusesClients());
     }
 
     /** The attempt would use up the space of all other topics. */
     @Test
     void whatCannotFitIsNotWritten() throws IOException {
-        fillSegment("unique", SEGMENT_RECORDS);
+        fillSegment("most", SEGMENT_RECORDS - 1);
         leaveFree(2 * RESERVE_BYTES);
         var created = new AtomicInteger();
         disk.failWhen((operation, path) -> path.toString().endsWith(".cleaned") && created.incrementAndGet() < 0);

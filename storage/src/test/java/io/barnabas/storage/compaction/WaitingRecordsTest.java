@@ -72,7 +72,11 @@ class WaitingRecordsTest {
     }
 
     private void transaction() throws IOException {
-        append(Batches.transactional(7, (short) 0, sequence++, record(clock.get(), "group", "offset")));
+        transaction("group");
+    }
+
+    private void transaction(String key) throws IOException {
+        append(Batches.transactional(7, (short) 0, sequence++, record(clock.get(), key, "offset")));
         append(Batches.marker(7, (short) 0, true, clock.get()));
     }
 
@@ -86,13 +90,21 @@ class WaitingRecordsTest {
             for (int i = 0; i < EACH_DAY; i++) {
                 write.once();
             }
-            replicas.get(1).catchUpWith(leader());
-            replicas.get(2).catchUpWith(leader());
-            for (int round = 0; round < 4; round++) {
-                clock.incrementAndGet();
-                replicas.forEach(replica -> compactions += replica.compactAll() ? 1 : 0);
-                agree();
-            }
+            replicate();
+            compactAndAgree();
+        }
+    }
+
+    private void replicate() throws IOException {
+        replicas.get(1).catchUpWith(leader());
+        replicas.get(2).catchUpWith(leader());
+    }
+
+    private void compactAndAgree() {
+        for (int round = 0; round < 4; round++) {
+            clock.incrementAndGet();
+            replicas.forEach(replica -> compactions += replica.compactAll() ? 1 : 0);
+            agree();
         }
     }
 
@@ -174,6 +186,53 @@ class WaitingRecordsTest {
         compactions = 0;
         passDays(5, () -> {});
         assertEquals(0, compactions);
+    }
+
+    /** The marker must stay, but looks needless to a sample, which knows no aborted transactions. */
+    @Test
+    void anEstimateStartsAtMostOneCompaction() throws IOException {
+        start(DAILY);
+        append(Batches.transactional(7, (short) 0, 0, record(clock.get(), "key", "aborted")));
+        append(Batches.marker(7, (short) 0, false, clock.get()));
+        replicate();
+        for (var replica : replicas) {
+            replica.log().skipTo(2, clock.get());
+        }
+        compactAndAgree();
+        assertEquals(replicas.size(), compactions);
+        restartAll();
+        compactAndAgree();
+        assertEquals(2 * replicas.size(), compactions);
+    }
+
+    /** A replica with a new disk compacts in other weeks than the others, and each week has another leader epoch. */
+    @Test
+    void markersLevelOffAlthoughTheReplicasAreOutOfStep() throws IOException {
+        start(DAILY.with().segmentMs(7 * DAY_MS - 1).build());
+        var random = new Random(1);
+        for (int day = 1; day <= 210; day++) {
+            passDays(1, () -> transaction("group" + random.nextInt(250)));
+            if (day == 45) {
+                replicas.get(1).loseDisk();
+            }
+            if (day % 7 == 3) {
+                restartAll();
+            }
+        }
+        assertKeptAtMost(90);
+    }
+
+    @Test
+    void aLogThatHasGrownShrinksWithoutNewRecords() throws IOException {
+        start(DAILY.with().minCleanableDirtyRatio(0).build());
+        agrees = false;
+        passDays(40, this::transaction);
+        replicas.forEach(replica -> replica.log().reconfigure(DAILY));
+        agrees = true;
+        passDays(1, () -> {});
+        restartAll();
+        passDays(4, () -> {});
+        assertKeptAtMost(1);
     }
 
     @Test

@@ -82,6 +82,7 @@ final class SimulatedFile {
      */
     synchronized SimulatedFile afterCrash(RandomGenerator random) {
         var survivor = new SimulatedFile(durable.clone());
+        survivor.modifiedMs = modifiedMs;
         if (unsynced.isEmpty()) {
             return survivor;
         }
