@@ -76,12 +76,11 @@ final class StallSearch {
         long firstEnd = view.segmentEndOffset(0);
         // The log start of the others moves without the store.
         boolean hasLocalRetention = !config.compact() && !settings.backupOnly() && !settings.copyDisabled();
-        if (hasLocalRetention
-                && pointer.endOffset() < firstEnd
-                && replica.localRetentionEnd(nowMs) >= firstEnd) {
+        if (hasLocalRetention && pointer.endOffset() < firstEnd && replica.localRetentionEnd(nowMs) >= firstEnd) {
             return Optional.of(Obstacle.notUploaded(pointer.endOffset()));
         }
-        var local = RetentionObstacles.find(replica.log(), hasLocalRetention ? settings.localRetentionMs() : config.retentionMs(), nowMs);
+        var local = RetentionObstacles.find(
+                replica.log(), hasLocalRetention ? settings.localRetentionMs() : config.retentionMs(), nowMs);
         // Only the store knows how old the upload is. This timestamp at least doubles the retention of all after it.
         boolean holdsUploads = config.expiresByTime()
                 && view.logStartOffset() < view.localStartOffset()

@@ -1,11 +1,11 @@
 package io.barnabas.broker.partition;
 
-import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.protocol.TopicPartition;

@@ -1,7 +1,7 @@
 package io.barnabas.broker.tier;
 
-import io.barnabas.storage.log.LogConfig;
 import io.barnabas.broker.partition.TierSettings;
+import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.remote.UploadSummary;
 import io.barnabas.storage.remote.UploadWriter;
 import io.barnabas.storage.remote.UploadedPart;

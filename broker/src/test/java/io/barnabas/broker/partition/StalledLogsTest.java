@@ -1,8 +1,8 @@
 package io.barnabas.broker.partition;
 
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.protocol.TopicPartition;

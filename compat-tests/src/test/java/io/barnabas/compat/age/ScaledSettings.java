@@ -76,9 +76,6 @@ final class ScaledSettings {
         set(all, time.ms(7), "remote.sweep.delay.ms", "remote.delete.delay.ms");
         set(all, time.ms(1), "remote.log.manager.task.interval.ms");
         set(all, 16 << 20, "remote.store.cache.bytes");
-        // Without it, a compacted log is uploaded anew only once it has 1 MiB in the store, which this load never
-        // reaches.
-        set(all, time.retention().toMillis(), "log.cleaner.max.compaction.lag.ms");
         // These count real days, so the first backup stays, with its objects.
         set(all, 1, "remote.backup.keep.days", "remote.backup.keep.weeks");
         return all;

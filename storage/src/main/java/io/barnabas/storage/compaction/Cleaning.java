@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
-import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.producer.LastRecord;

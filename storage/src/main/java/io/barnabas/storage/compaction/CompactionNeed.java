@@ -41,7 +41,8 @@ record CompactionNeed(CompactionPlan plan, long overdueBytes, long removableByte
     /** Whether markers wait for the compaction of an active segment that the next record would roll anyway. */
     boolean callsForRoll(long nowMs) throws IOException {
         var active = plan.view().active();
-        return share(markerBytes, plan.cleanBytes() + plan.cleanableBytes()) > plan.config().minCleanableDirtyRatio()
+        return share(markerBytes, plan.cleanBytes() + plan.cleanableBytes())
+                        > plan.config().minCleanableDirtyRatio()
                 && active.sizeBytes() > 0
                 && nowMs - active.readFirstTimestamp() > plan.config().segmentMs();
     }

@@ -105,8 +105,7 @@ class ObstaclesTest {
         }
         assertHeldBy(StallCause.UNCOMMITTED);
         assertEquals(Optional.empty(), RetentionObstacles.find(log, DAY_MS, NOW));
-        assertEquals(
-                Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log, DAY_MS, NOW + 2 * DAY_MS));
+        assertEquals(Optional.of(Obstacle.uncommitted(0)), RetentionObstacles.find(log, DAY_MS, NOW + 2 * DAY_MS));
         log.advanceHighWatermark(3);
         assertGoesOn();
     }
