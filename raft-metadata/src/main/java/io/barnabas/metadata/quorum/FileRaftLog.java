@@ -259,9 +259,14 @@ final class FileRaftLog implements LogStorage {
     }
 
     private void append(long index, List<RaftSegment.NewEntry> encoded) throws IOException {
+        RaftSegment segment = null;
         while (true) {
             try {
-                var segment = segmentFor(index);
+                // A retry must overwrite the torn bytes, although a snapshot may have completed their segment
+                // meanwhile.
+                if (segment == null || !segments.containsValue(segment)) {
+                    segment = segmentFor(index);
+                }
                 segment.write(encoded, space);
                 synchronized (this) {
                     segment.written(encoded);

@@ -3,6 +3,7 @@ package io.barnabas.metadata.quorum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter;
@@ -90,6 +92,36 @@ class FileRaftLogTest {
         try (var found = Files.list(directory)) {
             return found.sorted().toList();
         }
+    }
+
+    @Test
+    void aSnapshotDuringAnAppendOnAFullDiskLeavesNoTornEntry() throws Exception {
+        var isFull = new AtomicBoolean();
+        var torn = new CompletableFuture<Void>();
+        var log = open(home, new MetadataSpace(home, 0) {
+            @Override
+            void write(FileChannel channel, ByteBuffer buffer, long position) throws IOException {
+                if (isFull.get()) {
+                    super.write(channel, buffer.slice(0, buffer.remaining() / 2), position);
+                    torn.complete(null);
+                    throw new MetadataDiskFullException(home, new IOException("No space left on device"));
+                }
+                super.write(channel, buffer, position);
+            }
+        });
+        assertEquals(2, log.appendEntries(List.of(entry(1, "one"), entry(2, "two"))));
+        isFull.set(true);
+        var append = CompletableFuture.supplyAsync(() -> log.appendEntry(entry(3, "three")));
+        torn.get(30, TimeUnit.SECONDS);
+        assertTrue(log.truncatePrefix(2));
+        isFull.set(false);
+        assertTrue(append.get(30, TimeUnit.SECONDS));
+        assertTrue(log.appendEntry(entry(4, "four")));
+        log.shutdown();
+
+        var again = open(home);
+        assertEquals(List.of("three", "four"), List.of(value(again.getEntry(3)), value(again.getEntry(4))));
+        again.shutdown();
     }
 
     /** Heartbeats and metrics ask for the last entry. */
