@@ -70,6 +70,20 @@ class KilledClusterTest {
     }
 
     @Test
+    void filesThatWereCopiedDuringTheSameRunAreNotIntact() {
+        begin(2);
+        script.pass(10_000);
+        var copy = script.node(2).copyOfDisk();
+        crash(Crash.POWER_LOSS, 3);
+        script.await("node 3 has left the ISR", () -> !script.partition().isr().contains(3));
+        script.write("second");
+        crash(Crash.KILL, 1, 2);
+        script.node(2).restoreFiles(copy);
+        start(3, 2);
+        assertWaitsFor(1, "first", "second");
+    }
+
+    @Test
     void aNodeThatMayHaveCommittedAloneIsAwaited() {
         begin(1);
         crash(Crash.KILL, 1, 2, 3);

@@ -70,6 +70,11 @@ final class SimulatedMachine {
         return disk.snapshot();
     }
 
+    /** Puts copied files back while the node is down, without a reboot or a new mount. */
+    void restoreFiles(SimulatedDisk copy) {
+        disk = copy;
+    }
+
     /** Whether the machine will never run again. */
     boolean isScrapped() {
         return isScrapped;

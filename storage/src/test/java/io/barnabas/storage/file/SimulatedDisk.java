@@ -250,7 +250,7 @@ public final class SimulatedDisk implements Disk {
     public synchronized Optional<FileStamp> stamp(Path file) {
         return node(file) instanceof FileNode found
                 ? Optional.of(new FileStamp(
-                        0,
+                        found.file().inode,
                         file.endsWith(CleanShutdown.FILE) ? 1 : 0,
                         found.file().size()))
                 : Optional.empty();

@@ -23,16 +23,22 @@ final class SimulatedFile {
     /** 0 unless it was set, because the disk has no clock. */
     volatile long modifiedMs;
 
-    SimulatedFile() {}
+    /** Differs in a copy. It is not unique, because a counter for all disks would make runs depend on each other. */
+    final long inode;
 
-    private SimulatedFile(byte[] content) {
+    SimulatedFile() {
+        inode = 0;
+    }
+
+    private SimulatedFile(byte[] content, long inode) {
+        this.inode = inode;
         this.content = content;
         this.size = content.length;
         this.durable = content.clone();
     }
 
     synchronized SimulatedFile snapshot() {
-        return new SimulatedFile(Arrays.copyOf(content, size));
+        return new SimulatedFile(Arrays.copyOf(content, size), inode + 1);
     }
 
     synchronized int size() {
@@ -81,7 +87,7 @@ final class SimulatedFile {
      * next is torn, or a random selection of changes and sectors survives.
      */
     synchronized SimulatedFile afterCrash(RandomGenerator random) {
-        var survivor = new SimulatedFile(durable.clone());
+        var survivor = new SimulatedFile(durable.clone(), inode);
         survivor.modifiedMs = modifiedMs;
         if (unsynced.isEmpty()) {
             return survivor;

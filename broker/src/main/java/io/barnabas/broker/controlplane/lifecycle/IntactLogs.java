@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Knows how far an election can trust this broker's logs, although it was not shut down cleanly (decision 19 of
  * raft-metadata). Each log directory has two files for that. One has the broker epoch, which differs in an old copy of
  * the directory. The other has the id of the page cache, which differs after a reboot, a new mount or an error of the
- * file system.
+ * file system. A third file has the stamp of the second, which differs if copied files were put back meanwhile.
  */
 public final class IntactLogs {
     private static final Logger LOG = LoggerFactory.getLogger(IntactLogs.class);
@@ -67,7 +67,8 @@ public final class IntactLogs {
                 && pageCacheIds.keySet().containsAll(used)
                 && used.equals(logs.directories())
                 && used.stream()
-                        .allMatch(directory -> has(directory, directory.bootMarker(), pageCacheIds.get(directory)));
+                        .allMatch(directory -> has(directory, directory.bootMarker(), pageCacheIds.get(directory)))
+                && used.stream().allMatch(IntactLogs::hasOriginalMarker);
         this.previousBrokerEpoch = areIntact ? previous.epoch() : logs.lastBrokerEpoch();
         if (!areIntact) {
             // The next process may find no sign of the loss any more.
@@ -100,7 +101,25 @@ public final class IntactLogs {
 
     /** Lets the next start know that they are intact, unless their page cache is lost. */
     void markIntact() {
-        pageCacheIds.forEach((directory, id) -> write(directory, directory.bootMarker(), id));
+        pageCacheIds.forEach((directory, id) -> {
+            write(directory, directory.bootMarker(), id);
+            markerStamp(directory).ifPresent(stamp -> write(directory, stampFile(directory), stamp));
+        });
+    }
+
+    private static boolean hasOriginalMarker(LogDirectory directory) {
+        return markerStamp(directory)
+                .filter(stamp -> has(directory, stampFile(directory), stamp))
+                .isPresent();
+    }
+
+    private static Optional<String> markerStamp(LogDirectory directory) {
+        return directory.disk().stamp(directory.bootMarker()).map(stamp -> stamp.inode() + " " + stamp.changedNanos());
+    }
+
+    /** No file can contain its own ctime. */
+    private static Path stampFile(LogDirectory directory) {
+        return directory.path().resolve("barnabas-boot-stamp");
     }
 
     private static Path epochFile(LogDirectory directory) {
