@@ -85,21 +85,23 @@ final class PartitionUploader {
     }
 
     /**
-     * Like {@link #extend}, for a compacted log of which the store has nothing. It commits all up to the limit at once.
-     * The replicas have compacted freely until there was a pointer, so a part of the log may lack keys that were written
-     * again later, or have values whose tombstones the next leader lacks.
+     * Like {@link #extend}, for a log that was compacted above its tiered end, or of which the store has nothing. It
+     * uploads from the log start until it has passed the compacted end, and commits that at once, in place of any earlier
+     * uploads. A smaller part may lack keys that were written again later, and earlier uploads may have values whose
+     * tombstones this log lacks.
      */
-    CompletableFuture<Boolean> uploadAtOnce(long limitOffset) {
+    CompletableFuture<Boolean> uploadAtOnce(long compactedEnd, long limitOffset) {
         var base = pointer.get();
-        if (staged == null || staged.endOffset() <= base.endOffset() || staged.endOffset() > limitOffset) {
-            staged = base;
+        if (staged == null || staged.endOffset() <= base.startOffset() || staged.endOffset() > limitOffset) {
+            staged = base.hasRecords() ? TierPointer.first(base.folder(), base.startOffset()) : base;
         }
-        return stageUpTo(limitOffset)
+        return stageUpTo(compactedEnd, limitOffset)
                 .whenComplete((all, failure) -> unstageIfDamaged(failure))
                 .thenCompose(all -> {
                     staged = null;
                     var committed = all.hasRecords()
-                            ? pointer.change(now -> endingLike(all, now))
+                            ? pointer.change(
+                                    now -> !now.hasRecords() || isSameEnd(base, now) ? endingLike(all, now) : null)
                             : CompletableFuture.<Void>completedFuture(null);
                     return committed
                             .thenApply(done -> all.hasRecords())
@@ -107,7 +109,7 @@ final class PartitionUploader {
                 });
     }
 
-    private CompletableFuture<TierPointer> stageUpTo(long limitOffset) {
+    private CompletableFuture<TierPointer> stageUpTo(long compactedEnd, long limitOffset) {
         var done = staged;
         return threads.inTurn(() -> write(pointer.replica().log(), done, done.endOffset(), limitOffset)
                         .thenCompose(writer -> writer.isEmpty()
@@ -116,9 +118,10 @@ final class PartitionUploader {
                                     var index = verified(
                                             writer.finish(context.clock().nowMs()));
                                     staged = extended(done, index, List.of());
-                                    return staged.endOffset() < limitOffset;
+                                    return staged.endOffset() < compactedEnd;
                                 })))
-                .thenCompose(hasMore -> hasMore ? stageUpTo(limitOffset) : CompletableFuture.completedFuture(staged));
+                .thenCompose(hasMore ->
+                        hasMore ? stageUpTo(compactedEnd, limitOffset) : CompletableFuture.completedFuture(staged));
     }
 
     /** Each upload continues the index of the one before. */
@@ -131,7 +134,7 @@ final class PartitionUploader {
 
     /** Retention may have moved the log start meanwhile. {@link UploadRetention} then corrects the totals. */
     private static TierPointer endingLike(TierPointer all, TierPointer now) {
-        return now.outdated() || now.hasRecords() || now.startOffset() >= all.endOffset()
+        return now.outdated() || now.endOffset() > all.endOffset() || now.startOffset() >= all.endOffset()
                 ? null
                 : now.endingWith(
                                 all.lastUpload(),
@@ -202,6 +205,7 @@ final class PartitionUploader {
 
     /** Uploads a compacted or damaged log anew, up to the tiered end, and replaces all its uploads at once. */
     CompletableFuture<Void> rewrite() {
+        staged = null;
         var log = pointer.replica().log();
         return threads.call(pointer::get)
                 .thenCompose(old -> {

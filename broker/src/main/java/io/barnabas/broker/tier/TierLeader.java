@@ -44,6 +44,8 @@ public final class TierLeader {
 
     private final AtomicLong wantedStart = new AtomicLong();
     private volatile long nextRetentionMs = Long.MIN_VALUE;
+    /** Above the tiered end if the compacted part ends with a gap. */
+    private volatile long uploadedCompactedEnd;
     /** Only the ticker uses it. */
     private boolean hasWarned;
 
@@ -262,7 +264,9 @@ public final class TierLeader {
         }
         long limit = schedule.dueLimit();
         boolean repairs = verifier.takeRewriteDue() && schedule.mayRewrite();
-        if (limit >= 0 && replica.log().config().compact() && !pointer.get().hasRecords()) {
+        if (limit >= 0
+                && replica.log().config().compact()
+                && (!pointer.get().hasRecords() || isCompactedAboveUploads())) {
             beginCompacted(limit);
         } else if (limit >= 0 && !repairs) {
             uploads.begin(
@@ -282,10 +286,28 @@ public final class TierLeader {
         long compactedEnd = reach <= replica.log().view().logEndOffset() ? reach : 0;
         cuts.voidCompacted(compactedEnd);
         if (limit >= compactedEnd) {
-            uploads.begin(
-                    () -> noteFailure(uploader.uploadAtOnce(limit).thenAccept(any -> schedule.uploaded(limit, any))),
-                    this::soon);
+            uploads.begin(() -> noteFailure(uploadAtOnce(compactedEnd, limit)), this::soon);
         }
+    }
+
+    /** Before there was a pointer, this replica may have compacted further than the leader that began the uploads. */
+    private boolean isCompactedAboveUploads() {
+        long cleanedOffset = replica.log().cleanedOffset();
+        return cleanedOffset > Math.max(pointer.get().endOffset(), uploadedCompactedEnd)
+                && cleanedOffset <= replica.log().view().logEndOffset()
+                && schedule.mayRewrite();
+    }
+
+    private CompletableFuture<Void> uploadAtOnce(long compactedEnd, long limit) {
+        boolean replaces = pointer.get().hasRecords();
+        long cleanedOffset = replica.log().cleanedOffset();
+        return uploader.uploadAtOnce(compactedEnd, limit).thenAccept(any -> {
+            uploadedCompactedEnd = compactedEnd;
+            schedule.uploaded(limit, any);
+            if (replaces && any) {
+                uploadedAnew(cleanedOffset);
+            }
+        });
     }
 
     private CompletableFuture<Void> rewrite() {
@@ -293,12 +315,14 @@ public final class TierLeader {
         if (replica.log().config().compact()) {
             cuts.voidCompacted(pointer.get().endOffset());
         }
-        return uploader.rewrite().thenRun(() -> {
-            schedule.uploadedAnew(cleanedOffset);
-            checks.uploadedAnew();
-            retention.uploadedAnew();
-            sweeper.uploadedAnew();
-        });
+        return uploader.rewrite().thenRun(() -> uploadedAnew(cleanedOffset));
+    }
+
+    private void uploadedAnew(long cleanedOffset) {
+        schedule.uploadedAnew(cleanedOffset);
+        checks.uploadedAnew();
+        retention.uploadedAnew();
+        sweeper.uploadedAnew();
     }
 
     private CompletableFuture<Void> noteFailure(CompletableFuture<Void> upload) {

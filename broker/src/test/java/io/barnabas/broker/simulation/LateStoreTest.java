@@ -1,6 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.ArrayList;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tier.TierManager;
@@ -124,6 +126,68 @@ class LateStoreTest {
             return cleanedOffset(topic) > 5;
         });
         writes.check(topic);
+    }
+
+    @Test
+    void theFirstUploadOfACompactedTopicGoesOnWithEachLeadership() {
+        var run = new TieringRun(time, 1, Map.of("remote.log.manager.copy.max.bytes.per.second", "200"));
+        run.store.faults().outage(StoreFaults.ALL_NODES, FOR_GOOD_MS);
+        run.createTopics(
+                1,
+                Map.of(
+                        "cleanup.policy", "compact",
+                        "internal.segment.bytes", "500",
+                        "local.retention.bytes", "-2",
+                        "local.retention.ms", "-2"));
+        var topic = run.tiered();
+        for (int i = 0; i < 100; i++) {
+            run.admin.write(topic, PRODUCER, i, "key " + i, "v".repeat(50));
+        }
+        run.store.faults().end();
+        var machine = run.cluster.machine(1);
+        for (int i = 0; i < 8; i++) {
+            time.pass(20_000);
+            machine.restart();
+            run.await(
+                    "the node is back",
+                    () -> !machine.isStopping() && machine.node().isServing());
+        }
+        assertEquals(100, topic.uploaded().pointer().endOffset());
+    }
+
+    @Test
+    void aLeaderThatHasCompactedFurtherReplacesTheFirstUploads() {
+        var run = new TieringRun(time, 3, Map.of("remote.log.manager.copy.max.bytes.per.second", "200"));
+        run.store.faults().outage(StoreFaults.ALL_NODES, FOR_GOOD_MS);
+        CompactionScenarios.createTopics(run, Long.MAX_VALUE);
+        var topic = run.tiered();
+        run.admin.write(topic, PRODUCER, 0, "erased", "value");
+        for (int i = 1; i < 80; i++) {
+            run.admin.write(topic, PRODUCER, i, i == 60 ? "erased" : "key " + i, i == 60 ? null : "v".repeat(50));
+        }
+        var leader = run.cluster.machine(topic.leader());
+        var followers = Stream.of(1, 2, 3)
+                .filter(id -> id != topic.leader())
+                .map(run.cluster::machine)
+                .toList();
+        for (int i = 0; i < 4; i++) {
+            time.pass(10_000);
+            run.cluster.compact(followers);
+        }
+        run.store.faults().end();
+        run.await("a part is uploaded", () -> topic.uploaded().pointer().hasRecords());
+        assertTrue(topic.uploaded().pointer().endOffset() < 60);
+        assertTrue(hasUploadedFirstRecord(topic));
+        leader.crash(Crash.KILL);
+        run.await("all is uploaded", () -> topic.uploaded().pointer().endOffset() == 80);
+        assertFalse(hasUploadedFirstRecord(topic));
+    }
+
+    private static boolean hasUploadedFirstRecord(WatchedTopic topic) {
+        var offsets = new ArrayList<Long>();
+        topic.uploaded().chain().forEach(upload -> upload.batches()
+                .forEach(batch -> batch.records().forEach(record -> offsets.add(record.offset()))));
+        return offsets.contains(0L);
     }
 
     private static long cleanedOffset(WatchedTopic topic) {

@@ -292,8 +292,12 @@ final class SimulatedCluster {
 
     /** Lets all nodes compact their logs, in one step. */
     void compact() {
+        compact(machines);
+    }
+
+    void compact(List<SimulatedMachine> some) {
         committed.allowCompaction();
-        machines.forEach(machine -> machine.node().compact());
+        some.forEach(machine -> machine.node().compact());
     }
 
     /** Stops a node cleanly and starts it again. */
