@@ -3,12 +3,11 @@ package io.barnabas.broker.tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -16,6 +15,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.tier.StoreRetention.RetentionKey;
+import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.runtime.Clock;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RetentionNotes {
     static final long CHECK_MS = TimeUnit.HOURS.toMillis(1);
-    /** How long deletions wait for a broker that has no current note. A running broker checks its own in less time. */
+    /** How long deletions wait for a broker that is down and has no current note. */
     static final long PATIENCE_MS = 2 * CHECK_MS;
     /** A note lapses, so that a broker that was never removed does not keep backups for ever. */
     static final long VALID_MS = TimeUnit.DAYS.toMillis(7);
@@ -44,14 +44,16 @@ public final class RetentionNotes {
     private final ObjectStore store;
     private final Clock clock;
     private final BrokerConfig file;
-    private final Supplier<Set<Integer>> registeredBrokers;
+    private final Supplier<Collection<BrokerImage>> registeredBrokers;
     private volatile StoreRetention last;
+    private volatile boolean lacksRunningBroker;
 
     // Guarded by this object.
     private final Map<RetentionKey, Long> lastWarned = new EnumMap<>(RetentionKey.class);
-    private OptionalLong patienceEndMs = OptionalLong.empty();
+    private final SilentBrokers silentBrokers = new SilentBrokers();
 
-    RetentionNotes(ObjectStore store, Clock clock, BrokerConfig file, Supplier<Set<Integer>> registeredBrokers) {
+    RetentionNotes(
+            ObjectStore store, Clock clock, BrokerConfig file, Supplier<Collection<BrokerImage>> registeredBrokers) {
         this.store = store;
         this.clock = clock;
         this.file = file;
@@ -75,32 +77,30 @@ public final class RetentionNotes {
      */
     public synchronized Optional<StoreRetention> settle(StoreLayout layout) throws IOException {
         var notes = exchange(layout);
-        var registered = registeredBrokers.get();
-        Predicate<RetentionNote> hasLapsed = note -> !registered.contains(note.brokerId()) || ageMs(note) >= VALID_MS;
-        var silent = new TreeSet<>(registered);
-        notes.stream().filter(hasLapsed.negate()).forEach(note -> silent.remove(note.brokerId()));
-        if (awaits(silent)) {
+        var registered = List.copyOf(registeredBrokers.get());
+        if (silentBrokers.areAwaited(silent(registered, notes), clock.steadyMs())) {
             adopt(notes);
             return Optional.empty();
         }
-        delete(notes, hasLapsed);
+        delete(
+                notes,
+                note -> hasLapsed(note) || registered.stream().noneMatch(broker -> broker.id() == note.brokerId()));
         return Optional.of(adopt(notes));
     }
 
-    private boolean awaits(Set<Integer> silent) {
-        if (silent.isEmpty()) {
-            patienceEndMs = OptionalLong.empty();
-            return false;
-        }
-        if (patienceEndMs.isEmpty()) {
-            patienceEndMs = OptionalLong.of(clock.steadyMs() + PATIENCE_MS);
-            LOG.info(
-                    "The brokers {} have not noted how long they keep backups. Backups and the uploads of deleted topics"
-                            + " stay until they have, for at most {} hours",
-                    silent,
-                    TimeUnit.MILLISECONDS.toHours(PATIENCE_MS));
-        }
-        return clock.steadyMs() < patienceEndMs.getAsLong();
+    /** Whether a running broker had no current note when the notes were last read. */
+    boolean lacksRunningBroker() {
+        return lacksRunningBroker;
+    }
+
+    private List<BrokerImage> silent(Collection<BrokerImage> registered, List<RetentionNote> notes) {
+        return registered.stream()
+                .filter(broker -> notes.stream().noneMatch(note -> note.brokerId() == broker.id() && !hasLapsed(note)))
+                .toList();
+    }
+
+    private boolean hasLapsed(RetentionNote note) {
+        return ageMs(note) >= VALID_MS;
     }
 
     /** Returns all notes, of which one is this broker's. */
@@ -149,6 +149,7 @@ public final class RetentionNotes {
             }
         }
         last = found;
+        lacksRunningBroker = silent(registeredBrokers.get(), notes).stream().anyMatch(broker -> !broker.fenced());
         return found;
     }
 

@@ -53,13 +53,20 @@ final class SweepRounds {
                     if (!guard.retention().last().equals(assumed)) {
                         throw new LogChangedException("The retention has changed");
                     }
+                    if (guard.retention().lacksRunningBroker()) {
+                        pause();
+                        throw new LogChangedException("A running broker has not noted its retention");
+                    }
                     due.get(folder).sweep(needed);
                 })
                 .whenComplete((nothing, failure) -> {
                     if (failure != null && !(CompletableFutures.unwrap(failure) instanceof LogChangedException)) {
-                        nextTryMs = context.clock().steadyMs()
-                                + context.config().get().sweepRetryMs();
+                        pause();
                     }
                 });
+    }
+
+    private void pause() {
+        nextTryMs = context.clock().steadyMs() + context.config().get().sweepRetryMs();
     }
 }

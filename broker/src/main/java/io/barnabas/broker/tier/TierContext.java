@@ -1,15 +1,15 @@
 package io.barnabas.broker.tier;
 
-import java.util.Set;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterTierRequest;
@@ -64,10 +64,8 @@ public record TierContext(
     }
 
     /** Also those that are down. */
-    Set<Integer> registeredBrokers() {
-        return image.get().cluster().brokers().stream()
-                .map(broker -> broker.id())
-                .collect(Collectors.toSet());
+    Collection<BrokerImage> registeredBrokers() {
+        return image.get().cluster().brokers();
     }
 
     /** Whether this broker does what only one should do. Two may think so for a moment. */

@@ -6,15 +6,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.tier.StoreRetention.RetentionKey;
+import io.barnabas.metadata.image.BrokerImage;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.remote.DirectoryObjectStore;
 import io.barnabas.storage.remote.ObjectStore;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +29,27 @@ class RetentionNotesTest {
     private final ObjectStore store = new DirectoryObjectStore(new SimulatedDisk(), Path.of("/store"));
     private long nowMs = 1_800_000_000_000L;
 
-    /** Starts one of the registered brokers 1 and 2. */
+    private final Map<Integer, BrokerImage> brokers = new HashMap<>();
+
+    @BeforeEach
+    void registerTwo() {
+        register(1, 1, false);
+        register(2, 1, true);
+    }
+
+    private void register(int id, long epoch, boolean isFenced) {
+        brokers.put(
+                id,
+                new BrokerImage(id, epoch, Uuid.ZERO, Map.of(), null, isFenced, false, Map.of(), List.of(), List.of()));
+    }
+
+    private void assertWaitsThenKeeps(RetentionNotes deleter, long weeks) throws IOException {
+        for (long endMs = nowMs + RetentionNotes.PATIENCE_MS; nowMs < endMs; nowMs += RetentionNotes.CHECK_MS) {
+            assertEquals(Optional.empty(), weeks(deleter));
+        }
+        assertEquals(Optional.of(weeks), weeks(deleter));
+    }
+
     private RetentionNotes start(int brokerId, Map<String, String> keys) throws IOException {
         var file = new HashMap<>(keys);
         file.put("process.roles", "broker");
@@ -35,7 +57,7 @@ class RetentionNotesTest {
         file.put("listeners", "PLAINTEXT://localhost:9092");
         file.put("controller.listener.names", "CONTROLLER");
         file.put("controller.quorum.voters", "9@localhost:9093");
-        var notes = new RetentionNotes(store, () -> nowMs, BrokerConfig.of(file), () -> Set.of(1, 2));
+        var notes = new RetentionNotes(store, () -> nowMs, BrokerConfig.of(file), brokers::values);
         notes.read(LAYOUT);
         return notes;
     }
@@ -56,8 +78,7 @@ class RetentionNotesTest {
         assertEquals(Optional.of(500L), weeks(first));
         nowMs++;
         assertEquals(Optional.empty(), weeks(first));
-        nowMs += RetentionNotes.PATIENCE_MS;
-        assertEquals(Optional.of(1L), weeks(first));
+        assertWaitsThenKeeps(first, 1);
         assertEquals(1, objects());
     }
 
@@ -83,13 +104,47 @@ class RetentionNotesTest {
     }
 
     @Test
-    void aBrokerWithoutAStoreDelaysDeletionsOnlyOnce() throws IOException {
+    void aDeadBrokerDelaysDeletionsOnlyOnce() throws IOException {
         var first = start(1, Map.of());
-        assertEquals(Optional.empty(), weeks(first));
-        for (int i = 0; i < 2; i++) {
-            nowMs += RetentionNotes.PATIENCE_MS;
-            assertEquals(Optional.of(0L), weeks(first));
+        assertWaitsThenKeeps(first, 0);
+        nowMs += RetentionNotes.CHECK_MS;
+        assertEquals(Optional.of(0L), weeks(first));
+    }
+
+    @Test
+    void aRunningBrokerIsAwaitedForGoodAndThenFromItsStop() throws IOException {
+        register(2, 1, false);
+        var first = start(1, Map.of());
+        for (int hour = 0; hour < 24; hour++) {
+            assertEquals(Optional.empty(), weeks(first));
+            nowMs += RetentionNotes.CHECK_MS;
         }
+        register(2, 1, true);
+        assertWaitsThenKeeps(first, 0);
+    }
+
+    @Test
+    void aBrokerThatHasRunMeanwhileIsAwaitedAgain() throws IOException {
+        var first = start(1, Map.of());
+        assertWaitsThenKeeps(first, 0);
+        register(2, 2, true);
+        assertWaitsThenKeeps(first, 0);
+    }
+
+    @Test
+    void eachBrokerIsAwaitedOnItsOwn() throws IOException {
+        var first = start(1, Map.of());
+        assertWaitsThenKeeps(first, 0);
+        register(3, 1, true);
+        assertWaitsThenKeeps(first, 0);
+    }
+
+    @Test
+    void theWaitBeginsAgainAfterAPause() throws IOException {
+        var first = start(1, Map.of());
+        assertWaitsThenKeeps(first, 0);
+        nowMs += RetentionNotes.VALID_MS;
+        assertWaitsThenKeeps(first, 0);
     }
 
     @Test
