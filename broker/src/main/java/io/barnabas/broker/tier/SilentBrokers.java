@@ -34,7 +34,7 @@ final class SilentBrokers {
     }
 
     private static long beginWait(SilentBroker broker, long steadyMs) {
-        LOG.info(
+        LOG.warn(
                 "Broker {} has not noted how long it keeps backups. Backups and old uploads stay until it has, or until"
                         + " it has been down for {} hours",
                 broker.id,
