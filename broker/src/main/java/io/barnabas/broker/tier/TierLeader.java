@@ -292,9 +292,9 @@ public final class TierLeader {
 
     /** Before there was a pointer, this replica may have compacted further than the leader that began the uploads. */
     private boolean isCompactedAboveUploads() {
-        long cleanedOffset = replica.log().cleanedOffset();
-        return cleanedOffset > Math.max(pointer.get().endOffset(), uploadedCompactedEnd)
-                && cleanedOffset <= replica.log().view().logEndOffset()
+        long reach = replica.log().compactionReach();
+        return reach > Math.max(pointer.get().endOffset(), uploadedCompactedEnd)
+                && reach <= replica.log().view().logEndOffset()
                 && schedule.mayRewrite();
     }
 

@@ -1,5 +1,7 @@
 package io.barnabas.storage.compaction;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -26,6 +28,7 @@ final class Cleaning {
     private final RemovalLimit limit;
     private final PartitionLog log;
     private final CleanedTransactions transactions = new CleanedTransactions();
+    private final Set<Segment> replaced = new HashSet<>();
     private final ByteBuffer out;
     private OffsetMap latest;
     private Map<Long, LastRecord> producers;
@@ -86,7 +89,7 @@ final class Cleaning {
         return log.isGone()
                 || log.isMoving()
                 || log.truncations() != plan.truncations()
-                || !hasAll(source(Long.MAX_VALUE));
+                || !hasAll(source(Long.MAX_VALUE).stream().filter(segment -> !replaced.contains(segment)).toList());
     }
 
     private boolean hasAll(List<Segment> segments) {
@@ -103,7 +106,6 @@ final class Cleaning {
         producers = context.onOwner(log, log::lastRecords);
         filter = newFilter(transactions, limit);
         makeDurable();
-        log.compactsUpTo(endOffset);
         for (var group : SegmentGroups.of(source(endOffset), plan)) {
             clean(group);
         }
@@ -238,11 +240,19 @@ final class Cleaning {
             giveUp(cleaned);
             throw e;
         }
-        if (!context.onOwner(log, () -> log.replaceSegments(group, cleaned, plan.truncations(), context.nowMs()))) {
+        if (!context.onOwner(log, () -> swap(group, cleaned))) {
             cleaned.deleteFiles();
             throw changed();
         }
+        replaced.addAll(group);
         log.forceDirectory();
+    }
+
+    private boolean swap(List<Segment> group, Segment cleaned) throws StorageException {
+        if (log.truncations() == plan.truncations()) {
+            log.compactsUpTo(latest.latestOffset() + 1);
+        }
+        return log.replaceSegments(group, cleaned, plan.truncations(), context.nowMs());
     }
 
     /**

@@ -38,13 +38,14 @@ record CompactionNeed(CompactionPlan plan, long overdueBytes, long removableByte
         return plan.mayRun() ? Math.max(byNewRecords, share(dirty + waiting, dirty + clean)) : 0;
     }
 
-    /** Whether markers wait for the compaction of an active segment that the next record would roll anyway. */
+    /** Whether markers wait for the compaction of an active segment that has been idle for {@code segment.ms}. */
     boolean callsForRoll(long nowMs) throws IOException {
         var active = plan.view().active();
         return share(markerBytes, plan.cleanBytes() + plan.cleanableBytes())
                         > plan.config().minCleanableDirtyRatio()
                 && active.sizeBytes() > 0
-                && nowMs - active.readFirstTimestamp() > plan.config().segmentMs();
+                && plan.firstUncleanableOffset() == active.baseOffset()
+                && nowMs - Math.max(active.readFirstTimestamp(), active.log().lastModifiedMs()) > plan.config().segmentMs();
     }
 
     private static double share(long part, long whole) {

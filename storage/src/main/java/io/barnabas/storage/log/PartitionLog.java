@@ -558,7 +558,7 @@ public final class PartitionLog {
         return Math.max(state.compactionReach, state.cleanedOffset);
     }
 
-    /** Called by a compaction before it replaces its first segment. */
+    /** Called before a compaction replaces segments. Only the log's owner may call this. */
     public void compactsUpTo(long offset) {
         state.compactionReach = Math.max(state.compactionReach, offset);
     }

@@ -127,6 +127,18 @@ class CompactorTest {
         assertTrue(third.cleanedOffset() > 0);
     }
 
+    /** Its own swap of the first segment is no change that could excuse an error. */
+    @Test
+    void aDiskErrorAtALaterSegmentTakesTheDirectoryOffline() throws IOException {
+        var disk = new SimulatedDisk();
+        store = StoredLogs.open(disk, config, Path.of("/data"));
+        var log = log(0);
+        var second = String.format("%020d.log.cleaned", log.view().segment(1).baseOffset());
+        disk.failWhen((operation, path) -> operation.equals("force") && path.endsWith(second));
+        assertTrue(compactor((owned, task) -> task.run()).compactDirtiest());
+        assertFalse(log.directory().isOnline());
+    }
+
     /** At one byte per second, the compaction would take hours. */
     @Test
     void aThrottledCompactionCanBeStopped() throws Exception {

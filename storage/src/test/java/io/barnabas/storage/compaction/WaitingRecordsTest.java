@@ -175,6 +175,25 @@ class WaitingRecordsTest {
     }
 
     @Test
+    void newRecordsWithOldTimestampsDoNotRollTheLog() throws IOException {
+        start(DAILY.with().minCleanableDirtyRatio(0).build());
+        agrees = false;
+        passDays(40, this::transaction);
+        replicas.forEach(replica -> replica.log().reconfigure(DAILY));
+        agrees = true;
+        compactAndAgree();
+        agrees = false;
+        clock.addAndGet(2 * DAY_MS);
+        long active = leader().view().active().baseOffset();
+        for (int i = 0; i < 5; i++) {
+            append(Batches.of(record(clock.get() - 2 * DAY_MS, "key", "value")));
+            leader().view().active().log().backdate(clock.get());
+            leader().compactAll();
+        }
+        assertEquals(active, leader().view().active().baseOffset());
+    }
+
+    @Test
     void tombstonesGoWithoutNewRecordsButNotBeforeTheirTime() throws IOException {
         start(DAILY.with().deleteRetentionMs(3 * DAY_MS).build());
         passDays(1, this::deletion);
