@@ -132,7 +132,7 @@ public final class Broker implements AutoCloseable {
         long startedNanos = Clock.SYSTEM.nanoTime();
         config.warnings().forEach(LOG::warn);
         if (config.quorumVoters().size() > 1) {
-            LOG.warn("Clusters of several nodes are new in this version. Don't keep the only copy of your data there.");
+            LOG.warn("Nobody runs Barnabas in production yet. Do not keep the only copy of your data in this cluster.");
         }
         refuseUnsupported(config);
         var telemetry = newTelemetry();
