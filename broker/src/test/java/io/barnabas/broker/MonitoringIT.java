@@ -242,6 +242,8 @@ class MonitoringIT {
         var names = new TreeSet<>(withoutTiering(namesIn("alerts.yml")));
         // Only a listener with TLS has these. RenewalUnderLoadIT reads them.
         names.removeAll(Set.of("barnabas_tls_certificate_expiry_timestamp_seconds", "barnabas_tls_renewal_refused"));
+        // Only a log that is stalled has this one. DoctorHealthIT reads it.
+        names.remove("barnabas_log_stalled_seconds");
         assertReported(names);
     }
 
