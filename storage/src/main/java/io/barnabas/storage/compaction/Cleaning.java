@@ -1,11 +1,11 @@
 package io.barnabas.storage.compaction;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.StorageException;
@@ -89,7 +89,9 @@ final class Cleaning {
         return log.isGone()
                 || log.isMoving()
                 || log.truncations() != plan.truncations()
-                || !hasAll(source(Long.MAX_VALUE).stream().filter(segment -> !replaced.contains(segment)).toList());
+                || !hasAll(source(Long.MAX_VALUE).stream()
+                        .filter(segment -> !replaced.contains(segment))
+                        .toList());
     }
 
     private boolean hasAll(List<Segment> segments) {

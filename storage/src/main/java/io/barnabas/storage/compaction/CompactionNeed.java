@@ -45,7 +45,8 @@ record CompactionNeed(CompactionPlan plan, long overdueBytes, long removableByte
                         > plan.config().minCleanableDirtyRatio()
                 && active.sizeBytes() > 0
                 && plan.firstUncleanableOffset() == active.baseOffset()
-                && nowMs - Math.max(active.readFirstTimestamp(), active.log().lastModifiedMs()) > plan.config().segmentMs();
+                && nowMs - Math.max(active.readFirstTimestamp(), active.log().lastModifiedMs())
+                        > plan.config().segmentMs();
     }
 
     private static double share(long part, long whole) {

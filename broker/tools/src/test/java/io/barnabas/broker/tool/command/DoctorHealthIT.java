@@ -75,7 +75,10 @@ class DoctorHealthIT extends OnExaminedBroker {
             done("config set topic orders retention.ms=1");
             var finding = doctor.awaitFinding(FindingKind.LOG_STALLED, "retention of orders-0", "in the future");
             var metrics = pages.get("/metrics").body();
-            assertTrue(metrics.contains("barnabas_log_stalled_seconds{topic=\"orders\",partition=\"0\"," + "work=\"retention\",cause=\"future-timestamp\""), metrics);
+            assertTrue(
+                    metrics.contains("barnabas_log_stalled_seconds{topic=\"orders\",partition=\"0\","
+                            + "work=\"retention\",cause=\"future-timestamp\""),
+                    metrics);
             doctor.apply(finding, "--yes");
             doctor.awaitQuiet();
         }
