@@ -56,7 +56,7 @@ public enum HeapShare {
     /** Parsed requests, and the responses that are built for them while they wait. Borrows last. */
     REQUESTS(9, 27),
     /** The key maps of all compactions, at their peak. Borrows together with the requests. */
-    COMPACTION_KEYS(0.6, 12.6),
+    COMPACTION_KEYS(0.25, 12.6),
 
     // The last number is the smallest size in MiB.
     REQUEST(Use.LIMIT, 3.125, 4),
