@@ -19,7 +19,7 @@ class AgeIT {
     @Test
     @Timeout(value = 1000, unit = TimeUnit.DAYS) // The options set the length, and each wait has its own limit.
     void everythingLevelsOffAndNoLogIsMuchLargerThanKafkas(@TempDir Path home) throws Exception {
-        var time = Timescale.ofOptions(365);
+        var time = Timescale.ofOptions(365, 1_000);
         var findings = new ArrayList<String>();
         var run = AgeRun.of("barnabas", Product.BARNABAS, time, false);
         var ours = samplesOf(run, "barnabas.samples", home, findings);

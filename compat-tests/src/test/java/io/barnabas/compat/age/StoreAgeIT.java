@@ -17,7 +17,7 @@ class StoreAgeIT {
     @Test
     @Timeout(value = 1000, unit = TimeUnit.DAYS) // The options set the length, and each wait has its own limit.
     void everythingLevelsOffAlsoInTheStore(@TempDir Path home) throws Exception {
-        var run = AgeRun.of("store", Product.BARNABAS, Timescale.ofOptions(365), true);
+        var run = AgeRun.of("store", Product.BARNABAS, Timescale.ofOptions(365, 2_000), true);
         var findings = run.live(home);
         new AgeTable(run.time(), Samples.read(run.samples()), Optional.empty()).conclude(run, findings);
     }

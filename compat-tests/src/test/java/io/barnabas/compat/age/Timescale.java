@@ -15,10 +15,10 @@ record Timescale(int days, Duration day) {
         }
     }
 
-    static Timescale ofOptions(int defaultDays) {
+    static Timescale ofOptions(int defaultDays, int defaultDayMs) {
         return new Timescale(
                 Integer.parseInt(System.getProperty("days", Integer.toString(defaultDays))),
-                Duration.ofMillis(Long.parseLong(System.getProperty("day.ms", "1000"))));
+                Duration.ofMillis(Long.parseLong(System.getProperty("day.ms", Integer.toString(defaultDayMs)))));
     }
 
     Duration of(double count) {
