@@ -102,6 +102,8 @@
     <!-- JUnit tags, see docs/internals/testing.md. -->
     <test.groups/>
     <test.groups.excluded>slow,long,benchmark</test.groups.excluded>
+    <!-- small or full; see TestSize. Each profile that chooses tests asks for their full size. -->
+    <test.size>small</test.size>
     <test.output.to.file>true</test.output.to.file>
     <!-- replay, check, record or ask; see KafkaAnswers. -->
     <kafka.answers>replay</kafka.answers>
@@ -500,6 +502,7 @@
             <systemPropertyVariables>
               <test.fork>${surefire.forkNumber}</test.fork>
               <test.reports>${project.build.directory}/surefire-reports</test.reports>
+              <test.size>${test.size}</test.size>
               <kafka.version>${kafka.version}</kafka.version>
               <kafka.answers>${kafka.answers}</kafka.answers>
               <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
@@ -534,6 +537,7 @@
             <systemPropertyVariables>
               <test.fork>${surefire.forkNumber}</test.fork>
               <test.reports>${project.build.directory}/failsafe-reports</test.reports>
+              <test.size>${test.size}</test.size>
               <kafka.version>${kafka.version}</kafka.version>
               <kafka.answers>${kafka.answers}</kafka.answers>
               <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
@@ -665,6 +669,7 @@
         <test.timeout>15m</test.timeout>
         <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
         <test.groups.excluded>long,benchmark</test.groups.excluded>
+        <test.size>full</test.size>
       </properties>
     </profile>
     <profile>
@@ -677,6 +682,7 @@
       </activation>
       <properties>
         <test.groups.excluded>long,benchmark</test.groups.excluded>
+        <test.size>full</test.size>
         <test.forks>1</test.forks>
         <test.jvm.tier>4</test.jvm.tier>
         <test.timeout>15m</test.timeout>
@@ -688,6 +694,7 @@
       <id>long</id>
       <properties>
         <test.groups.excluded>benchmark</test.groups.excluded>
+        <test.size>full</test.size>
         <kafka.answers>check</kafka.answers>
         <test.jvm.tier>4</test.jvm.tier>
         <test.timeout>6h</test.timeout>
@@ -699,6 +706,7 @@
       <id>ci</id>
       <properties>
         <test.groups.excluded>long,benchmark</test.groups.excluded>
+        <test.size>full</test.size>
         <test.timeout>15m</test.timeout>
         <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
       </properties>
@@ -729,6 +737,7 @@
       <id>any-tag</id>
       <properties>
         <test.groups.excluded>benchmark</test.groups.excluded>
+        <test.size>full</test.size>
         <test.forks>3</test.forks>
         <!-- As in CI, whose failures it repeats. -->
         <test.jvm.tier>1</test.jvm.tier>

@@ -31,6 +31,8 @@ public final class TestReporter implements TestExecutionListener {
     /** When a broker does not start, hundreds of tests of a class fail for the same reason. */
     private static final int FAILURES_OF_A_CLASS = 5;
 
+    private static final List<String> DEFAULT_OPTIONS = List.of("-Dkafka.answers=replay", "-Dtest.size=full");
+
     /** Not System.err, which Maven has redirected. */
     private final PrintStream console = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
 
@@ -90,10 +92,10 @@ public final class TestReporter implements TestExecutionListener {
     }
 
     private static List<String> options() {
-        return Stream.of("draw", "kafka.answers")
+        return Stream.of("draw", "kafka.answers", TestSize.PROPERTY)
                 .filter(name -> System.getProperty(name) != null)
                 .map(name -> "-D" + name + "=" + System.getProperty(name))
-                .filter(option -> !option.equals("-Dkafka.answers=replay"))
+                .filter(option -> !DEFAULT_OPTIONS.contains(option))
                 .toList();
     }
 

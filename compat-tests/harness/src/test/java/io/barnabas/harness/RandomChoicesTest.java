@@ -19,6 +19,13 @@ class RandomChoicesTest {
     }
 
     @Test
+    void theSmallSizeTakesCasesFromTheWholeList() {
+        var cases = IntStream.range(0, 10).boxed().toList();
+        assertEquals(List.of(0, 3, 6), TestSize.evenlySpread(cases, 3));
+        assertEquals(cases, TestSize.evenlySpread(cases, 11));
+    }
+
+    @Test
     void batchesFollowEachOtherWhileThereIsTime() {
         var batches = new ArrayList<SeedRange>();
         NewSeeds.run(new SeedRange(10, 5), () -> batches.size() < 2, batches::add);
