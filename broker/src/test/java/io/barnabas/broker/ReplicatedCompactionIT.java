@@ -86,8 +86,11 @@ class ReplicatedCompactionIT {
             commit("deleted", null);
             int before = compactions.lines("Compacted t-0").size();
             writeUntil("compactions", () -> compactions.lines("Compacted t-0").size() > before + COMPACTIONS);
-            writeUntil("the metric", () -> heldBack(pages) >= 2);
-            assertEquals(List.of("abort", "tombstone"), removable(LEADER));
+            writeUntil("the metric", () -> {
+                boolean areHeldBack = heldBack(pages) >= 2;
+                assertEquals(List.of("abort", "tombstone"), removable(LEADER));
+                return areHeldBack;
+            });
 
             cluster.addBroker(ABSENT);
             writeUntil(

@@ -367,10 +367,10 @@ class ReplicationTest {
 
             cluster.pass(2_000);
 
+            assertEquals(List.of(2, 4), cluster.state.isr());
             assertEquals(0, highWatermark(cluster.node(2)));
             assertEquals(1, cluster.node(2).partition().log().view().logEndOffset());
             assertEquals(0, cluster.node(3).partition().log().view().logEndOffset());
-            assertEquals(List.of(2, 4), cluster.state.isr());
         }
     }
 

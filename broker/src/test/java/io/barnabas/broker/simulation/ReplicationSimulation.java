@@ -2,6 +2,9 @@ package io.barnabas.broker.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
@@ -29,7 +32,23 @@ class ReplicationSimulation {
 
     /** The system property {@code seed} changes the times of the events. */
     private void start(int minInsyncReplicas) {
-        cluster = new ScriptedCluster(Long.getLong("seed", 1), minInsyncReplicas);
+        start(minInsyncReplicas, Map.of());
+    }
+
+    private void start(int minInsyncReplicas, Map<String, String> settings) {
+        cluster = new ScriptedCluster(Long.getLong("seed", 1), minInsyncReplicas, settings);
+    }
+
+    /**
+     * Commits "a" on the nodes 1 and 2, and cuts the network between them. Nothing more can be committed, so both stay
+     * eligible leaders.
+     */
+    private void startWithSeparatedReplicas() {
+        start(2);
+        cluster.createTopic(1, 2);
+        cluster.moveController(3);
+        cluster.write("a");
+        cluster.separate(1, 2);
     }
 
     @AfterEach
@@ -40,59 +59,54 @@ class ReplicationSimulation {
     /** A follower truncated its log to an outdated high watermark, and was then elected. */
     @Test
     void aRestartedFollowerLeadsWithAllRecords() {
-        start(1);
-        cluster.createTopic(1, 2);
-        cluster.write("a");
-        cluster.node(2).crash(Crash.KILL);
-        cluster.node(2).start();
-        cluster.await("node 2 is back", () -> cluster.isServing(2));
-        cluster.awaitAllInSync();
+        startWithSeparatedReplicas();
+        assertEquals(0, cluster.replica(2).log().view().highWatermark());
+
+        killAndStart(2);
         cluster.node(1).crash(Crash.KILL);
-        cluster.awaitLeaderOtherThan(1);
+        cluster.awaitLeader(2);
+
         assertEquals(List.of("a"), cluster.records(2));
+    }
+
+    private void killAndStart(int nodeId) {
+        cluster.node(nodeId).crash(Crash.KILL);
+        cluster.await("the node is fenced", () -> !cluster.isActive(nodeId));
+        cluster.bringBack(nodeId);
     }
 
     /** Two leaders in a row died with records that no other replica had, and the logs stayed different forever. */
     @Test
     void logsAgreeAfterQuickElections() {
-        start(1);
-        cluster.createTopic(1, 2, 3);
-        cluster.write("a");
-        cluster.network().isolate(1);
-        cluster.produce(1, "only on 1", ACKS_LEADER);
-        cluster.pass(100);
-        cluster.node(1).crash(Crash.KILL);
+        letBothReplicasLeadAlone();
+        assertEquals(ErrorCode.NONE, write(1, "b"));
+
         cluster.network().heal();
-        cluster.awaitLeaderOtherThan(1);
-        int second = cluster.leader();
-        cluster.await("it leads", () -> cluster.replica(second).leadership().local());
-        cluster.network().isolate(second);
-        cluster.produce(second, "only on the second", ACKS_LEADER);
-        cluster.pass(100);
-        cluster.node(second).crash(Crash.KILL);
-        cluster.network().heal();
-        cluster.node(1).start();
-        cluster.node(second).start();
-        cluster.write("b");
         cluster.awaitEqualLogs();
+
+        assertEquals(List.of("a", "only on 1", "b"), cluster.records(2));
     }
 
-    /** A leader that wrote no records left its epoch in the log of a follower, which then never got in sync again. */
+    /** The logs are equally long, but end with different records. Node 1 leads again, and never saw the epoch of node 2. */
+    private void letBothReplicasLeadAlone() {
+        startWithSeparatedReplicas();
+        assertEquals(ErrorCode.NONE, write(1, "only on 1"));
+        killAndStart(1);
+        cluster.awaitLeader(2);
+        assertEquals(ErrorCode.NONE, write(2, "only on 2"));
+        killAndStart(2);
+        cluster.awaitLeader(1);
+    }
+
+    /** A leader without records did not store its epoch, so it could not tell a follower where to truncate. */
     @Test
     void aLeaderWithoutRecordsDoesNotBlockFollowers() {
-        start(1);
-        cluster.createTopic(1, 2, 3);
-        cluster.write("a");
-        for (int i = 0; i < 4; i++) {
-            int leader = cluster.leader();
-            cluster.node(leader).crash(Crash.KILL);
-            cluster.awaitLeaderOtherThan(leader);
-            cluster.node(leader).start();
-            cluster.awaitAllInSync();
-        }
-        cluster.write("b");
+        letBothReplicasLeadAlone();
+
+        cluster.network().heal();
         cluster.awaitEqualLogs();
-        assertEquals(List.of("a", "b"), cluster.records(1));
+
+        assertEquals(List.of("a", "only on 1"), cluster.records(2));
     }
 
     /** A former leader applied the new high watermark before it truncated its own records, so consumers read them. */
@@ -119,20 +133,31 @@ class ReplicationSimulation {
     void aFollowerNoticesADifferenceAfterAPause() {
         start(1);
         cluster.createTopic(1, 3, 2);
-        cluster.moveController(2);
+        cluster.moveController(3);
         cluster.write("a");
-        cluster.network().cut(1, 3);
+        // Node 3 gets "b" for the request that waits. Its next request arrives after "c", and commits "b".
         cluster.network().cut(3, 1);
-        cluster.produce(1, "only on 1 and 2", ACKS_LEADER);
-        cluster.pass(2_000);
-        assertEquals(2, cluster.records(2).size());
-        cluster.node(1).crash(Crash.KILL);
+        assertEquals(ErrorCode.NONE, write(1, "b"));
+        cluster.await("node 3 has the record", () -> cluster.records(3).size() == 2);
+        assertEquals(ErrorCode.NONE, write(1, "only on 1 and 2"));
+        cluster.await("node 2 has the record", () -> cluster.records(2).size() == 3);
         cluster.network().heal();
-        cluster.await("node 3 leads", () -> cluster.leader() == 3);
-        cluster.write("b");
+        cluster.network().cut(1, 3);
+        cluster.await(
+                "node 2 gets a high watermark without records",
+                () -> cluster.replica(2).log().view().highWatermark() == 2);
+
+        // The logs are equally long by the time node 2 learns of the election.
+        cluster.cluster().quorum().holdBack(2, 5_000);
+        cluster.node(1).crash(Crash.KILL);
+        cluster.awaitLeader(3);
+        assertEquals(ErrorCode.NONE, write(3, "c"));
+        assertEquals(1, cluster.replica(2).leadership().leaderId());
+        cluster.network().heal();
         cluster.node(1).start();
         cluster.awaitEqualLogs();
-        assertEquals(List.of("a", "b"), cluster.records(2));
+
+        assertEquals(List.of("a", "b", "c"), cluster.records(2));
     }
 
     /** Consumers read a record that only the leader had. The next leader did not have it. */
@@ -140,8 +165,7 @@ class ReplicationSimulation {
     void aRecordThatOnlyTheLeaderHasIsNotRead() {
         start(1);
         cluster.createTopic(1, 2);
-        cluster.network().cut(1, 2);
-        cluster.network().cut(2, 1);
+        cluster.separate(1, 2);
         assertEquals(ErrorCode.NONE, write(1, "a"));
         assertEquals(0, read(1, 0));
         cluster.network().heal();
@@ -194,7 +218,9 @@ class ReplicationSimulation {
         var answer = cluster.produce(1, "a", ACKS_ALL);
         cluster.awaitLeaderOtherThan(1);
         cluster.write("b");
+        cluster.cluster().quorum().holdBack(1, 1_000);
         cluster.node(1).node().process().resume();
+        cluster.await("node 1 writes as the leader", () -> cluster.records(1).equals(List.of("a")));
         cluster.await("node 1 answers", answer::isDone);
         assertNotEquals(ErrorCode.NONE, answer.join());
         cluster.awaitEqualLogs();
@@ -211,8 +237,11 @@ class ReplicationSimulation {
         cluster.createTopic(1, 2, 3);
         cluster.write("a");
         int epoch = cluster.replica(1).leadership().epoch();
+
+        cluster.moveController(1);
         cluster.node(1).crash(Crash.POWER_LOSS);
-        cluster.node(1).start();
+        startUnnoticed(1);
+
         cluster.await("node 1 is back", () -> {
             var replica = cluster.replica(1);
             assertFalse(replica != null
@@ -222,9 +251,48 @@ class ReplicationSimulation {
         });
     }
 
+    /**
+     * Starts a node that has lost power as the active controller, and waits for its registration. The next controller
+     * has had no heartbeat of the old process, so it does not wait for the end of that session.
+     */
+    private void startUnnoticed(int nodeId) {
+        long oldEpoch = cluster.broker(nodeId).epoch();
+        cluster.node(nodeId).start();
+        cluster.moveController(3);
+        cluster.await("the new process is registered", () -> {
+            boolean isRegistered = cluster.broker(nodeId).epoch() > oldEpoch;
+            assertTrue(isRegistered || cluster.isActive(nodeId), "the old process was fenced");
+            return isRegistered;
+        });
+    }
+
     /** A follower lost its records and was back before anybody noticed. It still counted as in sync and was elected. */
     @Test
     void aFollowerThatLostItsRecordsIsNotElected() {
+        start(2);
+        cluster.createTopic(1, 2, 3);
+        cluster.moveController(2);
+        cluster.write("a");
+        var flushed = cluster.node(2).copyOfDisk();
+        cluster.write("b");
+
+        cluster.losePower(2, flushed);
+        cluster.separate(1, 2);
+        startUnnoticed(2);
+        cluster.await("node 2 is back", () -> cluster.isServing(2));
+        cluster.node(1).crash(Crash.KILL);
+        cluster.awaitLeaderOtherThan(1);
+
+        assertEquals(3, cluster.leader());
+        cluster.network().heal();
+        cluster.node(1).start();
+        cluster.awaitEqualLogs();
+        assertEquals(List.of("a", "b"), cluster.records(2));
+    }
+
+    /** The leader dies while the follower is still starting. */
+    @Test
+    void aFollowerThatReturnsDuringAnElectionGetsItsRecordsBack() {
         for (var crash : List.of(Crash.POWER_LOSS, Crash.NEW_DISK)) {
             start(2);
             cluster.createTopic(1, 2, 3);
@@ -253,8 +321,7 @@ class ReplicationSimulation {
         cluster.node(2).node().process().pause();
         cluster.await("only node 1 is in sync", () -> cluster.partition().isr().equals(List.of(1)));
         cluster.node(1).crash(Crash.POWER_LOSS);
-        cluster.node(1).start();
-        cluster.await("node 1 is back", () -> cluster.isServing(1));
+        cluster.bringBack(1);
         assertEquals(-1, cluster.leader());
         cluster.node(2).node().process().resume();
         cluster.awaitEqualLogs();
@@ -270,17 +337,34 @@ class ReplicationSimulation {
         start(2);
         cluster.createTopic(1, 2);
         cluster.write("a");
-        cluster.node(2).crash(Crash.KILL);
+        // Node 2 keeps the record, but nobody can rely on that.
+        cluster.losePower(2, cluster.node(2).copyOfDisk());
         cluster.await("only node 1 is in sync", () -> cluster.partition().isr().equals(List.of(1)));
+
         cluster.node(1).crash(Crash.NEW_DISK);
-        cluster.node(1).start();
-        cluster.await("node 1 is back", () -> cluster.isServing(1));
+        cluster.bringBack(1);
         cluster.node(2).start();
         cluster.awaitEqualLogs();
+
         assertEquals(List.of("a"), cluster.records(1));
     }
 
     /** Every restart counted as a crash, so after a rolling restart nobody was allowed to lead. */
+    @Test
+    void aReplicaMayLeadAloneAfterACleanRestart() {
+        startWithSeparatedReplicas();
+
+        cluster.stop(2);
+        // After a reboot, only the clean shutdown vouches for the log.
+        cluster.node(2).crash(Crash.POWER_LOSS);
+        cluster.bringBack(2);
+        cluster.stop(1);
+        cluster.awaitLeader(2);
+
+        assertEquals(List.of("a"), cluster.records(2));
+    }
+
+    /** Producers can write at each step of a rolling restart. */
     @Test
     void aRollingRestartKeepsALeader() {
         start(2);
@@ -343,6 +427,11 @@ class ReplicationSimulation {
         cluster.write("b");
         cluster.deleteRecords();
         cluster.node(2).start();
+        cluster.await(
+                "node 2 empties its log",
+                () -> cluster.replica(2) != null
+                        && cluster.replica(2).log().view().logStartOffset() == 2);
+        assertEquals(2, cluster.replica(2).log().view().highWatermark());
         cluster.awaitAllInSync();
         cluster.node(1).crash(Crash.KILL);
         cluster.awaitLeaderOtherThan(1);
@@ -370,8 +459,7 @@ class ReplicationSimulation {
         cluster.node(2).crash(Crash.KILL);
         cluster.await("node 1 leads", () -> cluster.leader() == 1);
         cluster.node(1).crash(Crash.KILL);
-        cluster.node(1).start();
-        cluster.await("node 1 is back", () -> cluster.isServing(1));
+        cluster.bringBack(1);
         assertFalse(cluster.records(1).contains("not replicated"));
     }
 
@@ -419,13 +507,14 @@ class ReplicationSimulation {
         cluster.createTopic(1, 2);
         cluster.write("a");
         cluster.moveController(3);
-        cluster.network().cut(1, 2);
-        cluster.network().cut(2, 1);
+        cluster.separate(1, 2);
         cluster.produce(1, "b", ACKS_LEADER);
         cluster.await("only node 1 is in sync", () -> cluster.partition().isr().equals(List.of(1)));
         cluster.node(1).crash(Crash.KILL);
         cluster.await("nobody leads", () -> cluster.leader() == -1);
         cluster.network().heal();
+        // A new controller looks for leaders for all partitions without one.
+        cluster.moveController(2);
         cluster.pass(20_000);
         assertEquals(-1, cluster.leader());
         cluster.node(1).start();
@@ -441,8 +530,7 @@ class ReplicationSimulation {
         start(2);
         cluster.createTopic(2, 1, 3);
         cluster.moveController(1);
-        cluster.network().cut(1, 3);
-        cluster.network().cut(3, 1);
+        cluster.separate(1, 3);
         cluster.await("node 3 is fenced", () -> !cluster.isActive(3));
         cluster.write("a");
         cluster.pass(1_000);
@@ -458,9 +546,7 @@ class ReplicationSimulation {
         start(2);
         cluster.createTopic(1, 2, 3);
         cluster.write("a");
-        var stopping = cluster.node(3).node();
-        cluster.node(3).restart();
-        cluster.await("node 3 has stopped", () -> !stopping.process().isAlive());
+        cluster.stop(3);
         var answer = cluster.produce(1, "b", ACKS_ALL);
         cluster.pass(1_000);
         assertTrue(answer.isDone());
@@ -489,10 +575,13 @@ class ReplicationSimulation {
         cluster.node(3).crash(Crash.KILL);
         cluster.await("node 3 is fenced", () -> !cluster.isActive(3));
         cluster.moveController(2);
-        cluster.createTopic(1, 2, 3);
+
+        assertEquals(ErrorCode.NONE, cluster.createOnAllNodes(2, ScriptedCluster.TOPIC));
+
         cluster.write("a");
         cluster.node(3).start();
         cluster.awaitEqualLogs();
+        assertEquals(List.of("a"), cluster.records(3));
     }
 
     /** Heartbeats to a controller that had lost power took so long that all brokers were fenced. */
@@ -500,6 +589,16 @@ class ReplicationSimulation {
     void brokersSurviveTheirController() {
         start(2);
         cluster.createTopic(2, 3);
+        cluster.moveController(1);
+        cluster.pass(1_000);
+
+        // A heartbeat of node 3 is under way, and nothing tells it that no response will come.
+        cluster.separate(1, 3);
+        cluster.pass(600);
+        cluster.network().isolate(1);
+        assertNobodyIsFencedFor(10_000, 2, 3);
+
+        cluster.network().heal();
         cluster.moveController(1);
         cluster.pass(1_000);
         cluster.node(1).crash(Crash.POWER_LOSS);
@@ -517,15 +616,20 @@ class ReplicationSimulation {
         assertNobodyIsFencedFor(10_000, 2, 3);
         cluster.node(1).node().process().resume();
         assertNobodyIsFencedFor(5_000, 2, 3);
+        cluster.moveController(1);
+        assertNobodyIsFencedFor(5_000, 2, 3);
     }
 
+    /** Looks after each event, because a fenced broker that runs is back within milliseconds. */
     private void assertNobodyIsFencedFor(long ms, int... nodes) {
-        for (long i = 0; i < ms; i += 10) {
-            cluster.pass(10);
+        var events = cluster.network().events();
+        long endNs = events.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        cluster.await("the time is over", () -> {
             for (int node : nodes) {
                 assertTrue(cluster.isActive(node), "node " + node + " is fenced");
             }
-        }
+            return events.nanoTime() >= endNs;
+        });
     }
 
     /** A coordinator that had lost its partition acknowledged a commit when the next leader committed other records. */
@@ -551,29 +655,33 @@ class ReplicationSimulation {
      */
     @Test
     void aFollowerThatReturnsStaysInSync() {
-        start(2);
+        // With one batch in each response, catching up takes longer than a change of the ISR.
+        start(2, Map.of("replica.fetch.max.bytes", "1"));
         cluster.createTopic(1, 2);
+        cluster.moveController(3);
         cluster.write("a");
-        cluster.node(2).node().process().pause();
-        cluster.await("only node 1 is in sync", () -> cluster.partition().isr().equals(List.of(1)));
-        for (int i = 0; i < 5; i++) {
-            cluster.produce(1, "waits " + i, ACKS_LEADER);
+        cluster.separate(1, 2);
+        int backlog = 200;
+        for (int i = 0; i < backlog; i++) {
+            assertEquals(ErrorCode.NONE, write(1, "waits " + i));
         }
-        cluster.pass(100);
+        cluster.await("only node 1 is in sync", () -> cluster.partition().isr().equals(List.of(1)));
         assertEquals(1, cluster.replica(1).log().view().highWatermark());
-        cluster.node(2).node().process().resume();
-        cluster.awaitEqualLogs();
-        cluster.await("the records are committed", cluster.cluster()::isCommitted);
         int epoch = cluster.partition().partitionEpoch();
+
+        cluster.network().heal();
+        cluster.await("the records are committed", cluster.cluster()::isCommitted);
         cluster.pass(10_000);
-        assertEquals(epoch, cluster.partition().partitionEpoch());
-        assertEquals(6, cluster.records(2).size());
+
+        assertEquals(epoch + 1, cluster.partition().partitionEpoch(), "the ISR changes once");
+        assertEquals(1 + backlog, cluster.records(2).size());
     }
 
     /** The disk of a leader was slow. So it took healthy followers for slow ones, removed them, and then died. */
     @Test
     void aSlowDiskOfTheLeaderKeepsNobodyOut() {
-        start(2);
+        // The slow disk takes up to a second, which must be more than a follower may lag.
+        start(2, Map.of("replica.lag.time.max.ms", "400", "replica.fetch.wait.max.ms", "100"));
         cluster.createTopic(1, 2, 3);
         cluster.node(1).node().process().slowDown(true);
         for (int i = 0; i < 50; i++) {
@@ -617,6 +725,26 @@ class ReplicationSimulation {
         cluster.write("at last");
         cluster.awaitEqualLogs();
         assertEquals(4, cluster.records(1).size());
+    }
+
+    /** A client repeated its request before the first attempt was committed, and the metadata had the topic twice. */
+    @Test
+    void aTopicWithAnUnknownOutcomeIsCreatedOnce() {
+        start(2);
+        cluster.moveController(3);
+        cluster.cluster().quorum().failures(0.5);
+
+        int committedUnknowingly = 0;
+        for (int i = 0; committedUnknowingly < 20; i++) {
+            var name = "topic" + i;
+            var outcome = new AtomicReference<ErrorCode>();
+            cluster.await("the outcome is known", () -> {
+                outcome.set(cluster.createOnAllNodes(1, name));
+                return outcome.get() == ErrorCode.NONE || outcome.get() == ErrorCode.TOPIC_ALREADY_EXISTS;
+            });
+            assertTrue(cluster.cluster().has(name));
+            committedUnknowingly += outcome.get() == ErrorCode.TOPIC_ALREADY_EXISTS ? 1 : 0;
+        }
     }
 
     /** A leader with a full disk kept its partitions, and producers tried again without end. */

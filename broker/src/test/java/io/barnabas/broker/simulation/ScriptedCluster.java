@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -41,6 +42,7 @@ import io.barnabas.protocol.message.OffsetFetchResponse;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.ReadIsolation;
 
 /**
@@ -51,7 +53,7 @@ final class ScriptedCluster implements AutoCloseable {
     static final int ACKS_ALL = -1;
     static final int ACKS_LEADER = 1;
 
-    private static final String TOPIC = "topic";
+    static final String TOPIC = "topic";
     private static final int ANY_EPOCH = -1;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -107,6 +109,30 @@ final class ScriptedCluster implements AutoCloseable {
         return cluster.network();
     }
 
+    /** Cuts the network between two nodes in both directions. */
+    void separate(int one, int other) {
+        network().cut(one, other);
+        network().cut(other, one);
+    }
+
+    /** Shuts a node down cleanly, and leaves it down. */
+    void stop(int nodeId) {
+        node(nodeId).stop(() -> {});
+        await("node " + nodeId + " has stopped", () -> !node(nodeId).isUp());
+    }
+
+    /** Cuts the power of a node. Its disk is left like this copy, and not by chance. */
+    void losePower(int nodeId, SimulatedDisk left) {
+        node(nodeId).crash(Crash.POWER_LOSS);
+        node(nodeId).restoreFiles(left);
+    }
+
+    /** Starts a node that is down, and waits until it serves clients. */
+    void bringBack(int nodeId) {
+        node(nodeId).start();
+        await("node " + nodeId + " is back", () -> isServing(nodeId));
+    }
+
     /** Sends a request to a node. The stage fails if the connection ends before the response arrives. */
     <R extends ApiMessage> CompletableFuture<R> send(int nodeId, ApiMessage request, int version) {
         var answer = new CompletableFuture<R>();
@@ -158,6 +184,18 @@ final class ScriptedCluster implements AutoCloseable {
                 await("node " + replica + " has its replica", () -> replica(replica) != null);
             }
         }
+    }
+
+    /** Asks a node once for a topic with one partition, whose three replicas the controller places. */
+    ErrorCode createOnAllNodes(int nodeId, String name) {
+        var request = new CreateTopicsRequest().timeoutMs(30_000);
+        request.topics()
+                .add(new CreateTopicsRequest.CreatableTopic()
+                        .name(name)
+                        .numPartitions(1)
+                        .replicationFactor((short) 3));
+        CreateTopicsResponse response = call(nodeId, request, 7);
+        return ErrorCode.of(response.topics().get(0).errorCode());
     }
 
     void deleteTopic(int nodeId) {
@@ -379,6 +417,11 @@ final class ScriptedCluster implements AutoCloseable {
         return cluster.newestImage().cluster().isActive(nodeId);
     }
 
+    /** The registration of a broker in the newest metadata. */
+    BrokerImage broker(int nodeId) {
+        return cluster.newestImage().cluster().broker(nodeId);
+    }
+
     /** The partition in the newest metadata. */
     PartitionImage partition() {
         return cluster.newestImage().topics().byName(TOPIC).partition(0);
@@ -386,6 +429,13 @@ final class ScriptedCluster implements AutoCloseable {
 
     int leader() {
         return partition().leader();
+    }
+
+    /** Waits until a running node is the leader, and knows it. */
+    void awaitLeader(int nodeId) {
+        await(
+                "node " + nodeId + " leads",
+                () -> leader() == nodeId && replica(nodeId).leadership().local());
     }
 
     void awaitLeaderOtherThan(int nodeId) {

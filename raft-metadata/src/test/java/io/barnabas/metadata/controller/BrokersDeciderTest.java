@@ -77,7 +77,9 @@ class BrokersDeciderTest {
         assertTrue(image.cluster().broker(3).fenced());
         assertTrue(send(beat(3).wantFence(true)).isFenced());
 
-        assertFalse(send(beat(3)).isFenced());
+        // The metadata keeps growing, so the broker may never reach its end.
+        image = image.at(200);
+        assertFalse(send(beat(3).currentMetadataOffset(101)).isFenced());
         assertFalse(image.cluster().broker(3).fenced());
     }
 

@@ -85,7 +85,7 @@ class LogMoveTest {
     }
 
     private void append(ByteBuffer batch, AppendOrigin origin) throws IOException {
-        StoredLogs.append(log, batch, 1, origin, NOW);
+        StoredLogs.append(log, batch, log.latestEpoch().orElse(1), origin, NOW);
     }
 
     private void append(int count) throws IOException {

@@ -1,0 +1,60 @@
+package io.barnabas.storage.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.Batches;
+import io.barnabas.storage.log.LogConfig;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.ReadIsolation;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A flush leaves out the indexes of the active segment, so the start after a power loss must not trust them. */
+class IndexesAfterCrashTest {
+    private static final long NOW = 1_000_000;
+    private static final Path DIRECTORY = Path.of("/a");
+    private static final int TRANSACTIONS = 3;
+
+    private static void abortTransaction(PartitionLog log, long producerId) throws IOException {
+        var batch = Batches.transactional(producerId, (short) 0, 0, Batches.record(NOW, "k", "v"));
+        StoredLogs.append(log, batch, 0, AppendOrigin.CLIENT, NOW);
+        StoredLogs.append(log, Batches.marker(producerId, (short) 0, false, NOW), 0, AppendOrigin.COORDINATOR, NOW);
+    }
+
+    private static SimulatedDisk afterCheckpointAndRoll(Random random) throws IOException {
+        var disk = new SimulatedDisk();
+        var store = StoredLogs.open(disk, LogConfig.DEFAULTS, DIRECTORY);
+        var log = store.create(StoredLogs.partition(0), LogConfig.DEFAULTS);
+        for (int producerId = 0; producerId < TRANSACTIONS; producerId++) {
+            abortTransaction(log, producerId);
+        }
+        log.flush(NOW);
+        store.checkpoint();
+        assertTrue(log.writtenRecoveryPoint() < log.view().logEndOffset(), "the checkpoint covers the whole segment");
+        log.skipTo(log.view().logEndOffset(), NOW);
+        log.forceDirectory();
+        var crashed = disk.crash(random);
+        store.abandon();
+        return crashed;
+    }
+
+    @Test
+    void aSegmentThatWasRolledAfterItsFlushKnowsItsAborts() throws IOException {
+        var random = new Random(1);
+        for (int crash = 0; crash < 100; crash++) {
+            try (var store = StoredLogs.open(afterCheckpointAndRoll(random), LogConfig.DEFAULTS, DIRECTORY)) {
+                var log = StoredLogs.log(store, 0);
+                log.advanceHighWatermark(log.view().logEndOffset());
+                var read = log.read(0, 10_000, ReadIsolation.COMMITTED, true);
+                StoredLogs.bytes(read);
+                assertEquals(TRANSACTIONS, read.abortedTransactions().size(), "aborts after crash " + crash);
+            }
+        }
+    }
+}
