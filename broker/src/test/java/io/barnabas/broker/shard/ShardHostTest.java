@@ -250,6 +250,7 @@ class ShardHostTest {
         return ErrorCode.of(answer.join().errorCode());
     }
 
+    /** Returns -1 if the read is refused. */
     private long sum(String name) {
         var answer = host.read(0, shard -> shard.sums.getOrDefault(name, 0L), error -> -1L);
         runAll();
@@ -387,6 +388,8 @@ class ShardHostTest {
         }
         partitions.find(NAME).log().directory().fail("on purpose", new IOException("on purpose"));
         runAll();
+        // Before the write, whose failure would end the shard anyway.
+        assertEquals(-1, sum(large + 99));
         var refused = add(large + 99, 1);
         runAll();
         assertEquals(ErrorCode.NOT_COORDINATOR, error(refused));
@@ -426,6 +429,8 @@ class ShardHostTest {
         runAll();
         partitions.delete(NAME);
         runAll();
+        // Before the write, whose failure would end the shard anyway.
+        assertEquals(-1, sum("a"));
         var refused = add("a", 1);
         runAll();
         assertEquals(ErrorCode.NOT_COORDINATOR, error(refused));
@@ -730,6 +735,18 @@ class ShardHostTest {
         lead(1);
         assertEquals(7, sum("a"));
         assertEquals(1, sum("b"));
+    }
+
+    @Test
+    void recordsOfAnAbortedTransactionDoNotCountAfterALoad() {
+        lead(0);
+        add("a", 1);
+        var set = setInTransaction(0, "a", 5);
+        runAll();
+        assertEquals(ErrorCode.NONE, error(set));
+        assertEquals(ErrorCode.NONE, ended(end(0, false)));
+        lead(1);
+        assertEquals(1, sum("a"));
     }
 
     /** Requests of other clients must not fail because of a fenced producer. */

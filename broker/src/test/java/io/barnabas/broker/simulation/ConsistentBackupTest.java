@@ -39,7 +39,9 @@ class ConsistentBackupTest {
     @CsvSource({"3, -1", "3, 1", "1, 1"})
     void noRecordComesBackWithoutThoseAcknowledgedBeforeIt(int replicas, short acks) {
         createTopics(replicas);
-        backUpDuring(() -> write(acks), number -> {}).forEach(this::assertInOrder);
+        // Otherwise the leaders would cut at almost the same time, and their cuts would fit even without a pause.
+        backUpDuring(() -> write(acks), number -> separateBrokersAt(steps() + number + 1, 50))
+                .forEach(this::assertInOrder);
     }
 
     @Test
@@ -47,7 +49,7 @@ class ConsistentBackupTest {
         createTopics(1);
         backUpDuring(
                         () -> write(TopicClient.ALL_ACKS).thenCompose(done -> client.pause(100)),
-                        number -> separateBrokersAt(steps() + number + 1))
+                        number -> separateBrokersAt(steps() + number + 1, 600))
                 .forEach(this::assertInOrder);
     }
 
@@ -56,9 +58,9 @@ class ConsistentBackupTest {
     }
 
     /** The clients still reach all brokers. */
-    private void separateBrokersAt(long step) {
+    private void separateBrokersAt(long step, long ms) {
         if (steps() < step) {
-            run.events.afterNs(20_000, () -> separateBrokersAt(step));
+            run.events.afterNs(20_000, () -> separateBrokersAt(step, ms));
             return;
         }
         var network = run.cluster.network();
@@ -66,7 +68,7 @@ class ConsistentBackupTest {
             network.cut(node, node % 3 + 1);
             network.cut(node % 3 + 1, node);
         }
-        run.events.afterMs(600, network::heal);
+        run.events.afterMs(ms, network::heal);
     }
 
     private CompletableFuture<?> write(short acks) {

@@ -11,6 +11,7 @@ import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
 import io.barnabas.protocol.message.EndTxnRequest;
 import io.barnabas.protocol.message.EndTxnResponse;
+import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.InitProducerIdRequest;
 import io.barnabas.protocol.message.InitProducerIdResponse;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedCluster.ACKS_ALL;
 import static io.barnabas.broker.simulation.ScriptedCluster.ACKS_LEADER;
+import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -185,7 +187,8 @@ class ReplicationSimulation {
         start(1);
         cluster.createTopic(1, 2);
         cluster.write("a");
-        for (var replicas : List.of(new Integer[] {2, 3}, new Integer[] {3, 1}, new Integer[] {1, 2})) {
+        // The last one keeps the leader, and still begins a new epoch.
+        for (var replicas : new Integer[][] {{2, 3}, {3, 1}, {1, 2}, {1, 3}}) {
             cluster.reassign(replicas);
             cluster.pass(1_000);
             for (int node = 1; node <= 3; node++) {
@@ -491,13 +494,14 @@ class ReplicationSimulation {
     void aNewLeaderAcceptsTheOffsetsOfConsumers() {
         start(1);
         cluster.createTopic(1, 2, 3);
+        cluster.moveController(2);
         cluster.write("a");
         cluster.node(1).crash(Crash.KILL);
+        // A fetch of node 3 would raise the high watermark.
+        cluster.cluster().quorum().holdBack(3, 60_000);
+        cluster.await("node 2 leads", () -> cluster.replica(2).leadership().local());
+        assertEquals(0, read(2, 1));
         assertEquals(0, cluster.replica(2).log().view().highWatermark());
-        cluster.awaitLeaderOtherThan(1);
-        int next = cluster.leader();
-        cluster.await("it leads", () -> cluster.replica(next).leadership().local());
-        assertEquals(0, read(next, 1));
     }
 
     /** The last leader was elected again while it was down. */
@@ -635,7 +639,7 @@ class ReplicationSimulation {
     /** A coordinator that had lost its partition acknowledged a commit when the next leader committed other records. */
     @Test
     void aCoordinatorThatIsCutOffAcknowledgesNoCommit() {
-        start(1);
+        start(1, Map.of("offsets.commit.timeout.ms", "60000"));
         cluster.createTopic(1, 2, 3);
         int coordinator = cluster.coordinatorOf("group");
         cluster.commit("group", 1);
@@ -643,6 +647,7 @@ class ReplicationSimulation {
         var answer = cluster.sendCommit(coordinator, "group", 2);
         cluster.await("another node coordinates", () -> cluster.coordinatorLeader("group") != coordinator);
         cluster.commit("group", 3);
+        assertFalse(answer.isDone());
         cluster.network().heal();
         cluster.await("the former coordinator answers", answer::isDone);
         assertTrue(answer.isCompletedExceptionally() || answer.join() != ErrorCode.NONE);
@@ -813,19 +818,10 @@ class ReplicationSimulation {
         int coordinator = cluster.transactionCoordinatorOf("a");
         int other = coordinator % 3 + 1;
         cluster.createTopic(other);
-        InitProducerIdResponse stuck = cluster.call(coordinator, newProducer("a"), 5);
-        InitProducerIdResponse free = cluster.call(coordinator, newProducer("c"), 5);
+        var stuck = initProducer(coordinator, "a");
+        var free = initProducer(coordinator, "c");
         cluster.call(coordinator, addition("a", stuck.producerId(), 0), 5);
-        cluster.node(other).crash(Crash.KILL);
-        cluster.await("the partition has no leader", () -> cluster.leader() == -1 && !cluster.isActive(other));
-        cluster.pass(1_000);
-        var end = new EndTxnRequest()
-                .transactionalId("a")
-                .producerId(stuck.producerId())
-                .producerEpoch((short) 0)
-                .committed(true);
-        EndTxnResponse ended = cluster.call(coordinator, end, 5);
-        assertEquals(1, ended.producerEpoch());
+        commitWithoutTheOnlyReplica(coordinator, "a", stuck.producerId());
 
         var errors = new ArrayList<ErrorCode>();
         var connection = cluster.cluster().connect(coordinator);
@@ -838,12 +834,59 @@ class ReplicationSimulation {
         assertEquals(List.of(ErrorCode.NONE), errors);
     }
 
-    private static InitProducerIdRequest newProducer(String transactionalId) {
-        return new InitProducerIdRequest()
+    /** After a failover, only half of a transaction was committed. */
+    @Test
+    void aNewCoordinatorCompletesAHalfCommittedTransaction() {
+        start(1);
+        int coordinator = cluster.transactionCoordinatorOf("a");
+        int other = coordinator % 3 + 1;
+        cluster.createTopic(other);
+        int groupCoordinator = cluster.coordinatorOf("a");
+        cluster.commit("a", 0);
+        long producerId = initProducer(coordinator, "a").producerId();
+        var target = new Target(TOPIC, cluster.topicId(), 0, null);
+        long nowMs = cluster.network().events().nowMs();
+        cluster.call(other, target.produce(nowMs, "a", producerId, (short) 0, 0, List.of("a")), Target.PRODUCE_VERSION);
+        cluster.call(groupCoordinator, TransactionalCommit.request("a", producerId, (short) 0, TOPIC, 7), 5);
+        commitWithoutTheOnlyReplica(coordinator, "a", producerId);
+        cluster.await("the offset is committed", () -> cluster.committed("a") == 7);
+
+        cluster.node(coordinator).crash(Crash.KILL);
+        cluster.bringBack(other);
+        cluster.await(
+                "the record has its marker",
+                () -> cluster.replica(other).log().view().lastStableOffset() == 2);
+        FetchResponse response = cluster.call(other, target.fetch(-1, 0, 1_000, true), Target.FETCH_VERSION);
+        assertEquals(List.of(), response.responses().get(0).partitions().get(0).abortedTransactions());
+    }
+
+    /** Kills the node with the partition, and then commits the producer's first transaction, whose marker must wait. */
+    private void commitWithoutTheOnlyReplica(int coordinator, String transactionalId, long producerId) {
+        int leader = cluster.leader();
+        cluster.node(leader).crash(Crash.KILL);
+        cluster.await("the partition has no leader", () -> cluster.leader() == -1 && !cluster.isActive(leader));
+        cluster.pass(1_000);
+        var end = new EndTxnRequest()
+                .transactionalId(transactionalId)
+                .producerId(producerId)
+                .producerEpoch((short) 0)
+                .committed(true);
+        EndTxnResponse ended = cluster.call(coordinator, end, 5);
+        assertEquals(1, ended.producerEpoch());
+    }
+
+    private InitProducerIdResponse initProducer(int coordinator, String transactionalId) {
+        var request = new InitProducerIdRequest()
                 .transactionalId(transactionalId)
                 .transactionTimeoutMs(60_000)
                 .producerId(-1)
                 .producerEpoch((short) -1);
+        var response = new AtomicReference<InitProducerIdResponse>();
+        cluster.await("the producer has an id", () -> {
+            response.set(cluster.call(coordinator, request, 5));
+            return response.get().errorCode() == ErrorCode.NONE.code();
+        });
+        return response.get();
     }
 
     private static AddPartitionsToTxnRequest addition(String transactionalId, long producerId, int epoch) {

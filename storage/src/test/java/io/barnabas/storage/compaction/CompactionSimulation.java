@@ -340,6 +340,9 @@ class CompactionSimulation {
             }
             assertEquals(expected.latest(), found.latest());
             found.all().forEach((offset, text) -> assertEquals(expected.all().get(offset), text));
+            for (long marker : written.markersOf(found.all().keySet())) {
+                assertTrue(found.all().containsKey(marker), "the marker at " + marker + " went before its records");
+            }
             for (long producer = 1; producer <= 4; producer++) {
                 for (var batch : written.known(producer, bases)) {
                     retry(log, batch);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.store.StoredLogs;
@@ -126,6 +127,23 @@ final class WrittenBatches {
             contents.add(each.batch(), aborted);
         }
         return contents;
+    }
+
+    /** The offsets of the markers that end the transactions of some records. */
+    Set<Long> markersOf(Set<Long> offsets) {
+        var producers = new HashSet<Long>();
+        var markers = new HashSet<Long>();
+        for (var each : batches) {
+            long producerId = each.batch().producerId();
+            if (each.marker()) {
+                if (producers.remove(producerId)) {
+                    markers.add(each.base());
+                }
+            } else if (LongStream.rangeClosed(each.base(), each.last()).anyMatch(offsets::contains)) {
+                producers.add(producerId);
+            }
+        }
+        return markers;
     }
 
     /** Offsets of records whose transaction was aborted. */

@@ -99,6 +99,7 @@ class BrokerLifecycleTest {
         timers.poll().run();
         sent.poll().answer().complete(new Answer(refused, 8));
 
+        assertTrue(started.isDone(), "it keeps trying");
         assertInstanceOf(
                 RefusedBrokerException.class,
                 assertThrows(CompletionException.class, started::join).getCause());

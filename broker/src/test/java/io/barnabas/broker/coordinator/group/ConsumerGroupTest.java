@@ -171,6 +171,15 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void aMemberThatDiesDuringAFailOverIsRemoved() {
+        heard(joining("a", "t"));
+        driver.failOver();
+        assertEquals("Stable", state());
+        driver.pass(ShardDriver.SESSION_MS);
+        assertEquals("Empty", state());
+    }
+
+    @Test
     void aMemberThatDoesNotRevokePartitionsIsRemoved() {
         heard(joining("a", "t").rebalanceTimeoutMs(5_000));
         driver.pass(2_000);
