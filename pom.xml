@@ -88,9 +88,12 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <selenium.version>4.54.0</selenium.version>
 
+    <jacoco.version>0.8.16</jacoco.version>
     <surefire.version>3.5.4</surefire.version>
     <!-- JVM options of the tests. Profiles add more. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
+    <!-- The profile "coverage" sets it during the build. -->
+    <test.jvm.agent/>
     <!-- Most tests end before the second compiler pays off, and it would take a core from the other fork. -->
     <test.jvm.tier>1</test.jvm.tier>
     <!-- JVMs that run test classes side by side. Many tests wait, so three fill two cores. FreePorts has ranges for three. -->
@@ -489,7 +492,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
+            <argLine>@{test.jvm.agent} -XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- No lines for each class. TestReporter prints the failures. -->
@@ -524,7 +527,7 @@
           <configuration>
             <!-- In the order of the file system, a class of many minutes may begin last and run alone. -->
             <runOrder>alphabetical</runOrder>
-            <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
+            <argLine>@{test.jvm.agent} -XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <!-- No lines for each class. TestReporter prints the failures. -->
@@ -744,6 +747,129 @@
         <test.timeout>6h</test.timeout>
         <test.fork.timeout.seconds>86400</test.fork.timeout.seconds>
       </properties>
+    </profile>
+    <profile>
+      <!-- Maven does not list the classes that it compiles for bin/test, so an ordinary build could never remove them. -->
+      <id>after-partial-build</id>
+      <activation>
+        <file>
+          <exists>${basedir}/target/compiled-in-part</exists>
+        </file>
+        <property>
+          <name>maven.compiler.useIncrementalCompilation</name>
+          <value>!false</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>partly-compiled-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/**</include>
+                        <include>compiled-in-part</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Records which code the tests' own JVMs run, in one file for all modules. .ci/coverage makes the report. -->
+      <id>coverage</id>
+      <properties>
+        <coverage.directory>${maven.multiModuleProjectDirectory}/target/coverage</coverage.directory>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>earlier-coverage</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${coverage.directory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- JaCoCo's plugin reports on one module, or on its direct dependencies. -->
+                <id>coverage-reporter</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${coverage.directory}</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.cli</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>nodeps</classifier>
+                      <destFileName>jacoco-cli.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.jvm.agent</propertyName>
+                  <destFile>${coverage.directory}/jacoco.exec</destFile>
+                  <includes>
+                    <include>io.barnabas.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- bin/release: writes target/bom.json, which lists what a module brings along. -->

@@ -146,6 +146,15 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- Also for bin/test, because only this mode notices a new generator, and removes the old messages. -->
+              <useIncrementalCompilation>true</useIncrementalCompilation>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

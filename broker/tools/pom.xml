@@ -20,6 +20,8 @@
     <!-- Scripts of users look for the distribution here. -->
     <distribution.directory>${project.basedir}/../target</distribution.directory>
     <distribution.name>barnabas-${unnumbered.version}</distribution.name>
+    <!-- bin/test sets "none" for tests that do not need the distribution. -->
+    <distribution.phase>package</distribution.phase>
   </properties>
 
   <dependencies>
@@ -107,7 +109,7 @@
         <executions>
           <execution>
             <id>jars-of-other-versions</id>
-            <phase>prepare-package</phase>
+            <phase>${distribution.phase}</phase>
             <goals>
               <goal>clean</goal>
             </goals>
@@ -145,7 +147,7 @@
           <execution>
             <!-- target/barnabas-VERSION.tgz -->
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${distribution.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -160,7 +162,7 @@
           <execution>
             <!-- The same files where the releases up to 0.3.0 had them. bin/barnabas starts the unpacked copy. -->
             <id>distribution</id>
-            <phase>package</phase>
+            <phase>${distribution.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -182,7 +184,7 @@
           <execution>
             <!-- Writes the class-data archive for the JDK of this build next to the unpacked jars. -->
             <id>class-data-archive</id>
-            <phase>package</phase>
+            <phase>${distribution.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
@@ -201,7 +203,7 @@
           <execution>
             <!-- bin/barnabas rebuilds if a source is newer than this file. The jars have a fixed time. -->
             <id>time-of-build</id>
-            <phase>package</phase>
+            <phase>${distribution.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
