@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.ListBackupsRequest;
 import io.barnabas.protocol.message.ListBackupsResponse;
@@ -21,7 +22,7 @@ class BackupListingCostTest {
     @Test
     void manyClientsShareFewListings() {
         try (var failures = new UnexpectedFailures(true)) {
-            var time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+            var time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
             var run = new TieringRun(time, 1, Map.of("remote.delete.delay.ms", "86400000"));
             run.createTopics();
             for (int i = 0; i < BACKUPS; i++) {

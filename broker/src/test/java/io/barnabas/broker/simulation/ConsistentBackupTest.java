@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BackupJobRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +26,7 @@ class ConsistentBackupTest {
     private static final int BACKUPS = 5;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
     private final TieringRun run = new TieringRun(time, 3, Map.of("remote.delete.delay.ms", "86400000"));
     private final RoutingClient client = new RoutingClient(run.cluster, "writer");
     private int serial;

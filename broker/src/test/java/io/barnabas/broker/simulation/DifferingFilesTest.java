@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.UnregisterBrokerRequest;
 import io.barnabas.protocol.message.UnregisterBrokerResponse;
@@ -28,7 +29,7 @@ class DifferingFilesTest {
     private static final long AMPLE_MS = 15_000;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
     private final Map<Integer, Map<String, String>> files = new HashMap<>();
     private TieringRun run;
 

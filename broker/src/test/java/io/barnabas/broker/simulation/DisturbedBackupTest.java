@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 
 import io.barnabas.broker.simulation.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.BackupJobResponse;
@@ -29,7 +30,7 @@ class DisturbedBackupTest {
     private static final byte UPLOAD_STEP = 3;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
     private final BackupJobRequest job = new BackupJobRequest().jobId(new Uuid(1, 1));
     private TieringRun run;
     private WatchedTopic slow;

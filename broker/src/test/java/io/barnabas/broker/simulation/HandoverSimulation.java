@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ class HandoverSimulation {
     @ParameterizedTest
     @EnumSource
     void noAcknowledgedRecordIsLost(Change change) {
-        Seeds.run(SeedRange.of(1, FEW), seed -> run(seed, change));
+        Seeds.run(SeedRange.of(1, TestSize.of(FEW, 1)), seed -> run(seed, change));
     }
 
     @Test
@@ -59,7 +60,7 @@ class HandoverSimulation {
         try (var script = new ScriptedCluster(seed, 1 + Math.floorMod(seed, 3), settings)) {
             new Run(script).run(change);
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(change + " failed. Run it again with -Dtest.jvm.args=-Dseed=" + seed, e);
+            throw new AssertionError(change + " failed with seed " + seed, e);
         }
     }
 

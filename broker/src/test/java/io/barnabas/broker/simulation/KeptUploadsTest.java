@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.barnabas.broker.simulation.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.storage.remote.DamageNotes;
@@ -23,7 +24,7 @@ class KeptUploadsTest {
     private static final long DELAY_MS = 30_000;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
     private TieringRun run;
     private int written;
 

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tier.TierManager;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
@@ -25,7 +26,7 @@ class LateStoreTest {
     private static final long FOR_GOOD_MS = 86_400_000;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
 
     @AfterEach
     void close() {

@@ -31,7 +31,7 @@ class MoveJobSimulation {
 
     @Test
     void jobsLoseNothingAndComeToRest() {
-        assertTrue(run(SeedRange.of(1, FEW)) > 0 || Long.getLong("seed") != null, "No job has moved a replica");
+        assertTrue(run(SeedRange.of(1, FEW)) > 0 || SeedRange.isOneChosen(), "No job has moved a replica");
     }
 
     @Test
@@ -44,13 +44,10 @@ class MoveJobSimulation {
         var moves = new AtomicInteger();
         Seeds.run(seeds, seed -> {
             var events = new EventQueue(seed);
-            try (var failures = new UnexpectedFailures(Long.getLong("seed") == null)) {
+            try (var failures = new UnexpectedFailures(!SeedRange.isOneChosen())) {
                 moves.addAndGet(new Run(events, failures, seed % 3 != 0).run());
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "Run it again with: bin/test MoveJobSimulation#jobsLoseNothingAndComeToRest -Dseed=" + seed
-                                + "\n" + events.history(),
-                        e);
+                throw new AssertionError("Seed " + seed + " fails\n" + events.history(), e);
             }
         });
         return moves.get();

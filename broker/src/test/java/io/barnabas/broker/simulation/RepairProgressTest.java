@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -24,7 +25,7 @@ class RepairProgressTest {
     private static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true");
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
     private final TieringRun run = new TieringRun(
             time,
             3,

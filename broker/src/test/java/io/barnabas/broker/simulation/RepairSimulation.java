@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,8 @@ class RepairSimulation {
 
     @Test
     void clustersRepairThemselvesAndComeToRest() {
-        int moves = run(SeedRange.of(1, FEW));
-        assertTrue(moves > 0 || Long.getLong("seed") != null, "No seed has moved a replica");
+        int moves = run(SeedRange.of(1, TestSize.of(FEW, 3)));
+        assertTrue(moves > 0 || SeedRange.isOneChosen(), "No seed has moved a replica");
     }
 
     @Test
@@ -57,17 +58,12 @@ class RepairSimulation {
 
     private static Run run(long seed) {
         var events = new EventQueue(seed);
-        try (var failures = new UnexpectedFailures(Long.getLong("seed") == null)) {
+        try (var failures = new UnexpectedFailures(!SeedRange.isOneChosen())) {
             var run = new Run(events, failures);
             run.run();
             return run;
         } catch (Throwable e) {
-            throw new AssertionError(
-                    "Failed with seed " + seed + ". Run it again with: ./mvnw -pl broker -am test"
-                            + " -Dtest=RepairSimulation#clustersRepairThemselvesAndComeToRest"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=-Dseed=" + seed + "\n"
-                            + events.history(),
-                    e);
+            throw new AssertionError("Failed with seed " + seed + "\n" + events.history(), e);
         }
     }
 

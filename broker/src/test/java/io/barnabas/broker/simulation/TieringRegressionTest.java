@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.barnabas.broker.simulation.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
 import io.barnabas.protocol.message.InitProducerIdRequest;
@@ -26,7 +27,7 @@ class TieringRegressionTest {
             Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true");
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
 
     @AfterEach
     void close() {

@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -100,9 +101,9 @@ class TieringSimulation {
 
     @Test
     void tieringLosesNothing() {
-        var outcomes = run(SeedRange.of(0, FEW));
+        var outcomes = run(SeedRange.of(0, TestSize.of(FEW, FEW / 3)));
         // Each change of the broker gives a seed another run, so a single one may miss its situation.
-        for (var scenario : Long.getLong("seed") != null
+        for (var scenario : SeedRange.isOneChosen()
                 ? List.<Scenario>of()
                 : outcomes.stream().map(Outcome::scenario).distinct().toList()) {
             assertTrue(
@@ -142,7 +143,7 @@ class TieringSimulation {
     }
 
     private static void assertScenariosArise(Collection<Outcome> outcomes) {
-        if (Long.getLong("seed") != null) {
+        if (SeedRange.isOneChosen()) {
             return;
         }
         var rare = new ArrayList<String>();
@@ -165,7 +166,7 @@ class TieringSimulation {
     }
 
     private static Outcome run(long seed, Scenario scenario) {
-        boolean only = Long.getLong("seed") != null;
+        boolean only = SeedRange.isOneChosen();
         var events = only ? new EventQueue(seed, Integer.MAX_VALUE) : new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
             int size = scenario.size != ANY ? scenario.size : events.chance(0.25) ? 3 : 1;
@@ -180,12 +181,7 @@ class TieringSimulation {
             return new Outcome(scenario, arose, events.fingerprint());
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    scenario + " failed with seed " + seed + ". Run it again with: ./mvnw -pl broker -am test"
-                            + " -Dtest=TieringSimulation#tieringLosesNothing"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=\"-Dseed=" + seed
-                            + " -Dscenario=" + scenario + "\"\n"
-                            + events.history(),
-                    e);
+                    "Seed " + seed + " fails with -Dscenario=" + scenario + "\n" + events.history(), e);
         }
     }
 }

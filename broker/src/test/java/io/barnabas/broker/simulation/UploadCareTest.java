@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.barnabas.broker.simulation.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.storage.remote.UploadName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class UploadCareTest {
     private static final long PRODUCER = 4_711L << 20;
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
-    private final SimulatedTime time = new SimulatedTime(new EventQueue(Long.getLong("seed", 1)), failures);
+    private final SimulatedTime time = new SimulatedTime(new EventQueue(SeedRange.single(1)), failures);
 
     @AfterEach
     void close() {

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RandomChoicesTest {
     @Test
@@ -23,6 +25,14 @@ class RandomChoicesTest {
         var cases = IntStream.range(0, 10).boxed().toList();
         assertEquals(List.of(0, 3, 6), TestSize.evenlySpread(cases, 3));
         assertEquals(cases, TestSize.evenlySpread(cases, 11));
+    }
+
+    @Test
+    void theReportOfAFailedSeedRepeatsThatSeed() {
+        var failure =
+                assertThrows(AssertionError.class, () -> new SeedRange(5, 4).forEach(seed -> assertNotEquals(7, seed)));
+        var report = new FailureReport("title", "ATest#b", failure, List.of(), List.of()).text();
+        assertTrue(report.endsWith("again: bin/test 'ATest#b' -Dseed=7"), report);
     }
 
     @Test

@@ -27,6 +27,7 @@ class LibrdkafkaFaultsIT {
     Path home;
 
     @Test
+    @Tag("slow")
     void onOneNode() throws IOException {
         runRecipes(1);
     }

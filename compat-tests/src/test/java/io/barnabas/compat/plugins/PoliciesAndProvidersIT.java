@@ -34,6 +34,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Policies and a config provider that are compiled against Kafka, on a broker with a separate controller. */
+@Tag("slow")
 class PoliciesAndProvidersIT {
     private static final Map<String, String> SETTINGS = SamplePlugins.with(Map.of(
             "create.topic.policy.class.name",

@@ -17,6 +17,7 @@ import io.barnabas.broker.testing.ManualClassicMember;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +56,7 @@ class AdminScriptsAlikeIT {
     private static String server;
     private static String controller;
 
-    private final Random random = new Random(Long.getLong("seed", 25));
+    private final Random random = new Random(SeedRange.single(25));
     private final List<String> differences = new ArrayList<>();
 
     @BeforeAll

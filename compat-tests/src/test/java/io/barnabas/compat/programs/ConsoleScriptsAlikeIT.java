@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
+import io.barnabas.harness.SeedRange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -43,7 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 @Tag("suite-tools")
 class ConsoleScriptsAlikeIT {
-    private static final long SEED = Long.getLong("seed", 25);
+    private static final long SEED = SeedRange.single(25);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String END = "the end";
 

@@ -120,6 +120,7 @@ class RegistryClientsIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void kafkaJsReadsWhatConfluentsClientWrote(SchemaType type) throws IOException {
         var orders = newTopic(type);
         var writer = driver(CONFLUENT_JS, "writer");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -32,7 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Random brokers and clients send requests to the deciders. After every decision, the metadata must be valid, and the
- * records in the log must result in the same metadata. Repeat a failing seed with {@code -Dseed=}.
+ * records in the log must result in the same metadata.
  */
 class ControllerSimulation {
     private static final int SEEDS = 40;
@@ -41,19 +42,7 @@ class ControllerSimulation {
 
     @Test
     void metadataStaysValid() {
-        Long only = Long.getLong("seed");
-        long first = only == null ? 1 : only;
-        for (int i = 0; i < (only == null ? SEEDS : 1); i++) {
-            long seed = first + i;
-            try {
-                new Run(seed).steps();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "Run again with: ./mvnw test -pl raft-metadata -am -Dtest=ControllerSimulation"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed,
-                        e);
-            }
-        }
+        SeedRange.of(1, SEEDS).forEach(seed -> new Run(seed).steps());
     }
 
     private static final class Run {

@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.Set;
 
 import io.barnabas.harness.NewSeeds;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.DirectoryIds;
@@ -37,8 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Elects leaders of one partition while its brokers crash, lose records, restart, lose log directories and are
  * unregistered, and while its replicas are reassigned. The deciders are real, and the logs are a model. A new leader
- * must have all committed records that any replica still has. To run new seeds:
- * {@code ./mvnw -Plong -pl raft-metadata -am test -Dtest=ElectionSimulation -Dsurefire.failIfNoSpecifiedTests=false}.
+ * must have all committed records that any replica still has.
  */
 @Tag("suite-simulations")
 class ElectionSimulation {
@@ -55,32 +55,25 @@ class ElectionSimulation {
 
     @Test
     void seeds() {
-        Long only = Long.getLong("seed");
-        if (only == null) {
-            run(1, FIXED_SEEDS);
-            run(1_000_000, RANDOM_SEEDS);
-        } else {
-            run(only, 1);
-        }
+        run(SeedRange.of(1, FIXED_SEEDS));
+        run(SeedRange.of(1_000_000, RANDOM_SEEDS));
     }
 
     @Test
     @Tag("long")
     void manySeeds() {
-        NewSeeds.run(1_000, seeds -> run(seeds.first(), seeds.count()));
+        NewSeeds.run(1_000, seeds -> run(seeds));
     }
 
-    private static void run(long first, int count) {
-        for (long seed = first; seed < first + count; seed++) {
+    private static void run(SeedRange seeds) {
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             var run = new Run(seed);
             try {
                 run.events();
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(
-                        "Seed " + seed + " fails: " + e.getMessage()
-                                + "\nRun it again: ./mvnw -pl raft-metadata -am test -Dtest=ElectionSimulation#seeds"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed
-                                + "\nThe last events:\n" + String.join("\n", run.history),
+                        "Seed " + seed + " fails: " + e.getMessage() + "\nThe last events:\n"
+                                + String.join("\n", run.history),
                         e);
             }
         }

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.BarnabasVersion;
@@ -73,7 +74,7 @@ class MirrorPropertiesTest {
     @Test
     void noOrderOfRequestsBreaksTheRules() {
         forEachSeed(seed -> new Run(seed).run(0));
-        if (Long.getLong("seed") == null) {
+        if (!SeedRange.isOneChosen()) {
             assertEquals(EnumSet.allOf(MirrorAction.class), effective, "each action has changed something");
         }
     }
@@ -84,17 +85,8 @@ class MirrorPropertiesTest {
                 assertIterableEquals(new Run(seed).run(STEPS), new Run(seed).run(new Random(seed).nextInt(STEPS))));
     }
 
-    private static void forEachSeed(LongConsumer property) {
-        Long only = Long.getLong("seed");
-        long first = only == null ? 0 : only;
-        long end = only == null ? Long.getLong("seeds", 100) : only + 1;
-        for (long seed = first; seed < end; seed++) {
-            try {
-                property.accept(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("Seed " + seed + " fails", e);
-            }
-        }
+    private static void forEachSeed(SeedRange.SeededTest property) {
+        SeedRange.of(0, TestSize.of(100, 25)).forEach(property);
     }
 
     private final class Run {

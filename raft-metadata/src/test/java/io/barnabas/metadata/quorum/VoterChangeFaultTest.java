@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.barnabas.harness.RandomDraw;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 @Tag("long")
 @Tag("suite-cluster")
 class VoterChangeFaultTest {
-    private static final long SEED = Long.getLong("seed", 1);
+    private static final long SEED = SeedRange.single(1);
     /** A case mostly waits for timeouts. */
     private static final int AT_ONCE = 4;
 

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.Throttle;
@@ -63,23 +65,14 @@ class CompactionAgreementTest {
 
     @Test
     void bothLogsKeepTheSameRecords() throws Exception {
-        var only = Long.getLong("seed");
-        long first = only != null ? only : 1;
-        long last = only != null ? only : Integer.getInteger("seeds", 25);
-        long removed = 0;
-        for (long seed = first; seed <= last; seed++) {
+        var removed = new AtomicLong();
+        SeedRange.of(1, 25).forEach(seed -> {
             try (var run = new Run(seed, directory.resolve("seed-" + seed), seen)) {
-                removed += run.run();
-            } catch (Throwable e) {
-                throw new AssertionError(
-                        "Failed with seed " + seed + ". Again: ./mvnw -o -pl storage -am test"
-                                + " -Dtest=CompactionAgreementTest -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Dtest.jvm.args=-Dseed=" + seed,
-                        e);
+                removed.addAndGet(run.run());
             }
-        }
-        assertTrue(removed > 0, "compaction removed nothing");
-        if (only == null) {
+        });
+        assertTrue(removed.get() > 0, "compaction removed nothing");
+        if (!SeedRange.isOneChosen()) {
             for (var what : List.of(
                     "empty batch of a producer",
                     "empty batch at the end of a round",

@@ -73,8 +73,7 @@ class CompactionSimulation {
     }
 
     private static void run(SeedRange range) {
-        QUIET.setLevel(Long.getLong("seed") == null ? Level.OFF : null);
-        var only = Long.getLong("seed");
+        QUIET.setLevel(SeedRange.isOneChosen() ? null : Level.OFF);
         int seeds = range.count();
         long swaps = 0;
         long cutShort = 0;
@@ -83,17 +82,13 @@ class CompactionSimulation {
             try {
                 run.run();
             } catch (Throwable e) {
-                throw new AssertionError(
-                        "Failed with seed " + seed + ". Again: ./mvnw -o -pl storage -am test"
-                                + " -Dtest=CompactionSimulation -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Dtest.jvm.args=-Dseed=" + seed,
-                        e);
+                throw new AssertionError("Failed with seed " + seed, e);
             }
             swaps += run.compactions;
             cutShort += run.cutShort;
         }
         assertTrue(
-                only != null || swaps > seeds && cutShort > seeds / 4,
+                SeedRange.isOneChosen() || swaps > seeds && cutShort > seeds / 4,
                 swaps + " compactions succeeded, " + cutShort + " failed");
     }
 
@@ -154,7 +149,7 @@ class CompactionSimulation {
 
         void step() throws Exception {
             int what = random.nextInt(24);
-            if (Long.getLong("seed") != null) {
+            if (SeedRange.isOneChosen()) {
                 System.out.println("step " + what + " " + log().view() + " cleaned " + log().cleanedOffset());
             }
             switch (what) {
@@ -298,7 +293,7 @@ class CompactionSimulation {
         }
 
         void restart(int kind) throws Exception {
-            if (Long.getLong("seed") != null) {
+            if (SeedRange.isOneChosen()) {
                 System.out.println("restart " + kind);
             }
             switch (kind) {

@@ -16,6 +16,8 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
 import io.barnabas.harness.NewSeeds;
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -50,7 +52,7 @@ class ReplicatedCompactionSimulation {
 
     @BeforeAll
     static void silenceLogging() {
-        QUIET.setLevel(Long.getLong("seed") == null ? Level.OFF : null);
+        QUIET.setLevel(SeedRange.isOneChosen() ? null : Level.OFF);
     }
 
     @AfterAll
@@ -60,19 +62,18 @@ class ReplicatedCompactionSimulation {
 
     @Test
     void replicasShowTheLatestCommittedValues() {
-        runSeeds(LongStream.concat(
-                LongStream.range(0, FIXED_SEEDS), new Random(1).longs(RANDOM_SEEDS, 0, Long.MAX_VALUE)));
+        SeedRange.of(0, TestSize.of(FIXED_SEEDS, 2)).stream().forEach(ReplicatedCompactionSimulation::runSeed);
+        if (!SeedRange.isOneChosen()) {
+            new Random(1)
+                    .longs(TestSize.of(RANDOM_SEEDS, 1), 0, Long.MAX_VALUE)
+                    .forEach(ReplicatedCompactionSimulation::runSeed);
+        }
     }
 
     @Test
     @Tag("long")
     void replicasShowTheLatestCommittedValuesForManySeeds() {
-        NewSeeds.run(200, seeds -> runSeeds(seeds.stream()));
-    }
-
-    private static void runSeeds(LongStream seeds) {
-        var only = Long.getLong("seed");
-        (only == null ? seeds : LongStream.of(only)).forEach(ReplicatedCompactionSimulation::runSeed);
+        NewSeeds.run(200, seeds -> seeds.stream().forEach(ReplicatedCompactionSimulation::runSeed));
     }
 
     private static void runSeed(long seed) {
@@ -83,8 +84,6 @@ class ReplicatedCompactionSimulation {
             var last = events.subList(Math.max(0, events.size() - SHOWN_EVENTS), events.size());
             throw new AssertionError(
                     "Seed " + seed + " fails after " + events.size() + " events: " + e.getMessage()
-                            + "\nAgain: ./mvnw -o -pl storage -am test -Dtest=ReplicatedCompactionSimulation"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed
                             + "\nThe last events:\n" + String.join("\n", last),
                     e);
         }

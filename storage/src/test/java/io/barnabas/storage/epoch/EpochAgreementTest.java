@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.storage.file.RealDisk;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.Scheduler;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class EpochAgreementTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 15);
+    private static final SeedRange SEEDS = SeedRange.of(0, 15);
 
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger KAFKA_LOG = Logger.getLogger("org.apache.kafka");
@@ -54,7 +55,7 @@ class EpochAgreementTest {
 
     @Test
     void sameEpochsAsKafka() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             var random = new Random(seed);
             var directory = Files.createDirectories(temporary.resolve("ours" + seed));
             var theirs =

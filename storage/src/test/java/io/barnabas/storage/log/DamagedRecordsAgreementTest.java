@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.TimestampType;
@@ -35,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * <p>{@code -Dseeds=N} tries N batches for each codec and topic, and {@code -Dseed=N} repeats one.
  */
 class DamagedRecordsAgreementTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 400);
+    private static final SeedRange SEEDS = SeedRange.of(0, TestSize.of(400, 80));
     private static final int LEADER_EPOCH = 3;
     private static final long HOUR_MS = 3_600_000;
     private static final String STORED = "stored";
@@ -82,11 +84,9 @@ class DamagedRecordsAgreementTest {
             var theirs = kafka.open(directory.resolve("kafka").resolve("topic-0"), kafkas, true);
             var store = StoredLogs.open(new RealDisk(), config, directory.resolve("ours"));
             var ours = store.create(StoredLogs.partition(0), config);
-            Long only = Long.getLong("seed");
             for (var codec : Compression.values()) {
                 var results = new TreeMap<String, Integer>();
-                for (int i = 0; i < (only == null ? SEEDS : 1); i++) {
-                    long seed = only == null ? i : only;
+                for (long seed : SEEDS.stream().toArray()) {
                     // Close seeds would begin with similar numbers.
                     var random = new Random(new SplittableRandom(seed).nextLong());
                     long nowMs = System.currentTimeMillis();
@@ -103,7 +103,7 @@ class DamagedRecordsAgreementTest {
                     }
                 }
                 assertTrue(
-                        only != null || results.keySet().containsAll(Set.of(STORED, INVALID_RECORD)),
+                        SeedRange.isOneChosen() || results.keySet().containsAll(Set.of(STORED, INVALID_RECORD)),
                         codec + ": " + results);
             }
             theirs.close();

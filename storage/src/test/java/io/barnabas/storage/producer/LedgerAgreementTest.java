@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.EndTransactionMarker;
@@ -42,7 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * open transactions and snapshots.
  */
 class LedgerAgreementTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 30);
+    private static final SeedRange SEEDS = SeedRange.of(1, 30);
     private static final int STEPS = 400;
     private static final int EXPIRATION_MS = 10_000;
 
@@ -59,10 +60,9 @@ class LedgerAgreementTest {
 
     @Test
     void bothAcceptTheSameBatches() throws IOException {
-        long first = Long.getLong("seed", 1L);
         int accepted = 0;
         int others = 0;
-        for (long seed = first; seed < first + SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             var pair = new Pair(seed, temporary);
             for (int step = 0; step < STEPS; step++) {
                 pair.step("seed " + seed + " step " + step);
@@ -70,7 +70,9 @@ class LedgerAgreementTest {
             accepted += pair.log.size();
             others += pair.notAccepted;
         }
-        assertTrue(accepted > 1_000 && others > 1_000, accepted + " accepted, " + others + " not");
+        assertTrue(
+                SeedRange.isOneChosen() || (accepted > 1_000 && others > 1_000),
+                accepted + " accepted, " + others + " not");
     }
 
     private static final class Pair {

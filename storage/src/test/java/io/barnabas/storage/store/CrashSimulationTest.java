@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -55,25 +57,15 @@ class CrashSimulationTest {
 
     @Test
     void aLogContainsTheBeginningOfWhatWasWritten() {
-        QUIET.setLevel(Long.getLong("seed") == null ? Level.OFF : null);
-        var only = Long.getLong("seed");
-        long first = only != null ? only : Long.getLong("from", 1);
-        long last = only != null ? only : Integer.getInteger("seeds", 200);
-        int swaps = 0;
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                var run = new Run(seed);
-                run.run();
-                swaps += run.swaps;
-            } catch (Throwable e) {
-                throw new AssertionError(
-                        "Failed with seed " + seed + ". Again: ./mvnw -o -pl storage -am test"
-                                + " -Dtest=CrashSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dseed="
-                                + seed,
-                        e);
-            }
-        }
-        assertTrue(only != null || swaps > (last - first) / 2, swaps + " moves were completed");
+        QUIET.setLevel(SeedRange.isOneChosen() ? null : Level.OFF);
+        var seeds = SeedRange.of(1, TestSize.of(200, 50));
+        var swaps = new AtomicInteger();
+        seeds.forEach(seed -> {
+            var run = new Run(seed);
+            run.run();
+            swaps.addAndGet(run.swaps);
+        });
+        assertTrue(SeedRange.isOneChosen() || swaps.get() > (seeds.count() - 1) / 2, swaps + " moves were completed");
     }
 
     /** What the test expects in one log. */
@@ -188,7 +180,7 @@ class CrashSimulationTest {
 
         void step(PartitionLog log, Model model) throws IOException {
             int what = random.nextInt(31);
-            if (Long.getLong("seed") != null) {
+            if (SeedRange.isOneChosen()) {
                 System.out.println("step " + what + " on " + log + " " + log.view() + " rp " + log.recoveryPoint()
                         + " flushed " + model.flushed);
             }
@@ -447,7 +439,7 @@ class CrashSimulationTest {
         }
 
         void restart(int kind) throws IOException {
-            if (Long.getLong("seed") != null) {
+            if (SeedRange.isOneChosen()) {
                 System.out.println("restart " + kind);
             }
             switch (kind) {

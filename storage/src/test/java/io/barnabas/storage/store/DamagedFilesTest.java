@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.MetaProperties;
 import io.barnabas.storage.dir.LogDirectoryException;
@@ -41,7 +42,7 @@ class DamagedFilesTest {
     private static final int ROUNDS = 40;
     private static final LogConfig CONFIG =
             LogConfig.builder().segmentBytes(4_000).indexIntervalBytes(300).build();
-    private static final long SEED = Long.getLong("seed", 17);
+    private static final long SEED = SeedRange.single(17);
 
     @TempDir
     Path folder;
@@ -239,7 +240,7 @@ class DamagedFilesTest {
                 }
             }
         }
-        assertEquals("", String.join("\n", wrong), () -> "replay with -Dseed=" + SEED);
+        assertEquals("", String.join("\n", wrong), () -> "seed " + SEED);
     }
 
     /** If only the process crashes, the logs have all records of the journal. */

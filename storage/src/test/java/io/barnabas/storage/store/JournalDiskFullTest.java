@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.SimulatedDisk;
@@ -31,7 +32,7 @@ class JournalDiskFullTest {
     private static final LogConfig DURABLE =
             LogConfig.builder().durability(Durability.FSYNC).segmentBytes(2_000).build();
     private static final int PARTITIONS = 3;
-    private static final int SEEDS = Integer.getInteger("seeds", 60);
+    private static final SeedRange SEEDS = SeedRange.of(1, 60);
 
     private SimulatedDisk disk = new SimulatedDisk();
     private LogStore store = StoredLogs.open(disk, DURABLE, DIR);
@@ -140,13 +141,7 @@ class JournalDiskFullTest {
 
     @Test
     void noRecordIsLostAndNoDeletedOneReappears() throws Exception {
-        for (int seed = 1; seed <= SEEDS; seed++) {
-            try {
-                run(new Random(seed));
-            } catch (Throwable e) {
-                throw new AssertionError("Failed with seed " + seed, e);
-            }
-        }
+        SEEDS.forEach(seed -> run(new Random(seed)));
     }
 
     /** What the test expects in one partition. */

@@ -17,6 +17,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import com.sun.management.ThreadMXBean;
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.RealDisk;
@@ -140,7 +142,7 @@ class ManyPartitionsTest {
     @ValueSource(ints = {1, Integer.MAX_VALUE})
     void aPowerLossAfterAStopLosesNothing(int minLogs) throws IOException {
         bulkFlushLogs = minLogs;
-        for (int seed = 0; seed < 100; seed++) {
+        for (long seed : SeedRange.of(0, TestSize.of(100, 20)).stream().toArray()) {
             var random = new Random(seed);
             disk = new SimulatedDisk();
             var epochs = new ArrayList<Integer>();

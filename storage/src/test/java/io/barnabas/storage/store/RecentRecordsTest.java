@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 
 import com.sun.management.ThreadMXBean;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.compaction.CompactionSettings;
 import io.barnabas.storage.compaction.Compactor;
@@ -30,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Responses get recent records from memory, and always the same bytes as from the file. */
 class RecentRecordsTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 10);
+    private static final SeedRange SEEDS = SeedRange.of(1, 10);
     private static final long NOW = 1_000_000;
     private static final LogConfig COMPACTED = LogConfig.builder()
             .compact(true)
@@ -150,7 +151,7 @@ class RecentRecordsTest {
 
     @Test
     void responsesEqualTheFileWhateverHappensWhileTheyWait() {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             var run = new RecentRecordsTest();
             try {
                 run.changeAndRead(seed);
@@ -162,7 +163,7 @@ class RecentRecordsTest {
         }
     }
 
-    private void changeAndRead(int seed) throws Exception {
+    private void changeAndRead(long seed) throws Exception {
         random.setSeed(seed);
         store.create(StoredLogs.partition(0), COMPACTED);
         store.create(StoredLogs.partition(1), COMPACTED);

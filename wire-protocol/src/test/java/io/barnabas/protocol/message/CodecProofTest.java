@@ -5,6 +5,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 import io.barnabas.harness.RandomDraw;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
  */
 class CodecProofTest {
     private static final long SEED = RandomDraw.seed();
-    private static final int MESSAGES = Integer.getInteger("messages", 40);
+    private static final int MESSAGES = Integer.getInteger("messages", TestSize.of(40, 8));
 
     @Test
     void allSchemasOfKafkaHaveACodec() throws Exception {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Random;
 
 import com.sun.management.ThreadMXBean;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,7 +25,7 @@ class DamagedRecordsTest {
     @ParameterizedTest
     @EnumSource(Compression.class)
     void bitFlipsAndCuts(Compression codec) {
-        long seed = Long.getLong("seed", 4242L);
+        long seed = SeedRange.single(4242L);
         var random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             var records = RandomRecords.of(random, 1 + random.nextInt(8), 0);

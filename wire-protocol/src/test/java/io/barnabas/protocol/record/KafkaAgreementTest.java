@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.barnabas.harness.SeedRange;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -18,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Kafka's own classes must read our batches, and we must read theirs. */
 class KafkaAgreementTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 40);
+    private static final SeedRange SEEDS = SeedRange.of(0, 40);
 
     private static org.apache.kafka.common.compress.Compression kafka(Compression codec) {
         return org.apache.kafka.common.compress.Compression.of(codec.configName())
@@ -49,11 +50,11 @@ class KafkaAgreementTest {
     @ParameterizedTest
     @EnumSource(Compression.class)
     void kafkaReadsOurBatches(Compression codec) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             var random = new Random(seed);
             var records = RandomRecords.of(random, 1 + random.nextInt(60), random.nextInt(1_000));
             int[] levels = {codec.defaultLevel(), Math.max(codec.minLevel(), -5), Math.min(codec.maxLevel(), 9)};
-            var bytes = RandomRecords.batch(codec, levels[seed % 3], records);
+            var bytes = RandomRecords.batch(codec, levels[Math.floorMod(seed, 3)], records);
             var batch =
                     MemoryRecords.readableRecords(bytes).batches().iterator().next();
             batch.ensureValid();
@@ -66,7 +67,7 @@ class KafkaAgreementTest {
     @ParameterizedTest
     @EnumSource(Compression.class)
     void weReadKafkasBatches(Compression codec) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             var random = new Random(seed);
             var records = RandomRecords.of(random, 1 + random.nextInt(60), 0);
             var simple = records.stream().map(KafkaAgreementTest::toKafka).toArray(SimpleRecord[]::new);

@@ -15,6 +15,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import com.sun.management.ThreadMXBean;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -24,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SmallZstdFrameTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 20);
+    private static final SeedRange SEEDS = SeedRange.of(1, 20);
 
     private final Random random = new Random(0);
 
@@ -119,9 +120,9 @@ class SmallZstdFrameTest {
 
     @Test
     void noDamageIsAcceptedThatConsumersRefuse() throws IOException {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             random.setSeed(seed);
-            for (var frame : framesOf(text(1 + random.nextInt(1 << (1 + seed % 17))))) {
+            for (var frame : framesOf(text(1 + random.nextInt(1 << (1 + Math.floorMod(seed, 17)))))) {
                 for (int i = 0; i < 25; i++) {
                     var changed = frame.clone();
                     changed[random.nextInt(1 + random.nextInt(frame.length))] = (byte) random.nextInt();

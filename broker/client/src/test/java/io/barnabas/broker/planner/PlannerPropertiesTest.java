@@ -9,15 +9,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.planner.RandomLayouts.Racks;
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Properties of plans for random clusters. {@code -Dplanner.seeds=N} tries more of them. */
+/** Properties of plans for random clusters. {@code -Dseeds=N} tries more of them. */
 class PlannerPropertiesTest {
-    private static final int SEEDS = Integer.getInteger("planner.seeds", 200);
+    private static final SeedRange SEEDS = SeedRange.of(0, TestSize.of(200, 30));
 
     @Test
     void countsDifferByAtMostOneWithEqualRacksOrNone() {
@@ -263,7 +265,7 @@ class PlannerPropertiesTest {
 
     private static void forEachSeed(Consumer<RandomLayouts> property) {
         List<String> failures = new ArrayList<>();
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (long seed : SEEDS.stream().toArray()) {
             try {
                 property.accept(new RandomLayouts(seed));
             } catch (AssertionError e) {

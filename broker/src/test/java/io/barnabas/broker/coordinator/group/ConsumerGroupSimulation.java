@@ -2,6 +2,7 @@ package io.barnabas.broker.coordinator.group;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,13 +11,11 @@ import org.junit.jupiter.api.Test;
  * members return; topics are created, extended and deleted; clocks jump; the shard fails over and loses its uncommitted
  * records. Some runs have members of both protocols, so that groups are converted. The test always checks that a shard
  * rebuilt from the log equals the one that wrote it, that no member gets a partition before another one has given it
- * up, and that epochs never decrease. When the random events end, every subscribed partition must get an owner. To run
- * thousands of seeds: {@code ./mvnw -Plong -pl broker -am test -Dtest=ConsumerGroupSimulation
- * -Dsurefire.failIfNoSpecifiedTests=false}.
+ * up, and that epochs never decrease. When the random events end, every subscribed partition must get an owner.
  */
 @Tag("suite-simulations")
 class ConsumerGroupSimulation {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = TestSize.of(20, 5);
     private static final int MORE_SEEDS = 200;
 
     @Test
@@ -49,17 +48,6 @@ class ConsumerGroupSimulation {
     }
 
     private static void run(SeedRange seeds, boolean mixed) {
-        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
-            try {
-                new ConsumerWorld(seed, mixed).run();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "Seed " + seed
-                                + " fails. Run it again: ./mvnw -pl broker -am test -Dtest=ConsumerGroupSimulation#"
-                                + (mixed ? "mixedSeeds" : "seeds")
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=-Dseed=" + seed,
-                        e);
-            }
-        }
+        seeds.forEach(seed -> new ConsumerWorld(seed, mixed).run());
     }
 }

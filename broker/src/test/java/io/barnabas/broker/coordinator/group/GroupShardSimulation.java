@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
  * Runs classic groups with random events: members join, commit, leave and die; clocks jump; the shard fails over and
  * loses its uncommitted records. The test always checks that a shard rebuilt from the log equals the one that wrote it,
  * that no partition has two owners in a generation, and that committed offsets do not decrease by themselves. When the
- * random events end, every member must get into a stable group. To run new seeds: {@code ./mvnw -Plong -pl
- * broker -am test -Dtest=GroupShardSimulation -Dsurefire.failIfNoSpecifiedTests=false}.
+ * random events end, every member must get into a stable group.
  */
 @Tag("suite-simulations")
 class GroupShardSimulation {
@@ -28,16 +27,6 @@ class GroupShardSimulation {
     }
 
     private static void run(SeedRange seeds) {
-        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
-            try {
-                new SimulatedWorld(seed).run();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "Seed " + seed
-                                + " fails. Run it again: ./mvnw -pl broker -am test -Dtest=GroupShardSimulation#seeds"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed,
-                        e);
-            }
-        }
+        seeds.forEach(seed -> new SimulatedWorld(seed).run());
     }
 }

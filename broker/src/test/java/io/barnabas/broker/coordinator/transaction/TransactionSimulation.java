@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
  * another producer has replaced them; clocks jump; the coordinator fails over; {@code transaction.version} changes;
  * epochs are used up. The test always checks that a transaction is visible in all partitions or in none, and that its
  * producer got the right outcome. When the random events end, all transactions must end, and every transactional id
- * must be usable. To run new seeds: {@code ./mvnw -Plong -pl broker -am test -Dtest=TransactionSimulation
- * -Dsurefire.failIfNoSpecifiedTests=false}.
+ * must be usable.
  */
 @Tag("suite-simulations")
 class TransactionSimulation {
@@ -29,16 +28,6 @@ class TransactionSimulation {
     }
 
     private static void run(SeedRange seeds) {
-        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
-            try {
-                new SimulatedTransactions(seed).run();
-            } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "Seed " + seed
-                                + " fails. Run it again: ./mvnw -pl broker -am test -Dtest=TransactionSimulation#seeds"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed,
-                        e);
-            }
-        }
+        seeds.forEach(seed -> new SimulatedTransactions(seed).run());
     }
 }

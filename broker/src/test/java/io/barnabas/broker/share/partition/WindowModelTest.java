@@ -5,10 +5,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 import io.barnabas.broker.coordinator.share.StateBatch;
 import io.barnabas.broker.share.state.ShareStates.Change;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +27,10 @@ class WindowModelTest {
 
     @Test
     void theRangesBehaveLikeOneEntryPerOffset() {
-        long confirmed = 0;
-        int seeds = Integer.getInteger("seeds", 400);
-        for (int seed = 0; seed < seeds; seed++) {
-            try {
-                confirmed += new Run(seed).run();
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("Seed " + seed + ": " + e, e);
-            }
-        }
-        assertTrue(confirmed > 20L * seeds, confirmed + " confirmed records");
+        var confirmed = new AtomicLong();
+        var seeds = SeedRange.of(0, 400);
+        seeds.forEach(seed -> confirmed.addAndGet(new Run(seed).run()));
+        assertTrue(SeedRange.isOneChosen() || confirmed.get() > 20L * seeds.count(), confirmed + " confirmed records");
     }
 
     private static final class Run {
@@ -54,7 +50,7 @@ class WindowModelTest {
         private boolean writesLetters;
         private long nowMs;
 
-        Run(int seed) {
+        Run(long seed) {
             random = new SplittableRandom(seed);
             rules = new ShareRules(
                     100, random.nextInt(2, 11), random.nextInt(10, 80), true, true, "latest", random.nextBoolean());

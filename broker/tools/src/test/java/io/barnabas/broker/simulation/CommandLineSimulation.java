@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import io.barnabas.broker.tool.cluster.ClusterTool;
 import io.barnabas.broker.tool.command.Commands;
@@ -16,6 +17,8 @@ import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.ProduceRequest;
@@ -23,7 +26,7 @@ import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -42,8 +45,12 @@ class CommandLineSimulation {
     private SimulatedTime time;
     private Site site;
 
+    static LongStream seeds() {
+        return SeedRange.of(1, TestSize.of(3, 1)).stream();
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void commandsWorkAndTheSameSeedGivesTheSameRun(long seed) throws Exception {
         assertEquals(run(seed), run(seed));
     }
@@ -80,7 +87,7 @@ class CommandLineSimulation {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void recordsPassKilledLeadersAndTheSameSeedGivesTheSameRun(long seed) throws Exception {
         assertEquals(runRecords(seed), runRecords(seed));
     }

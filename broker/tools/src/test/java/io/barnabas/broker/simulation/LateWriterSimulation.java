@@ -24,6 +24,7 @@ import io.barnabas.broker.tool.mirror.move.FetchLateCommand;
 import io.barnabas.broker.tool.mirror.move.StopSignal;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.ProduceRequest;
@@ -198,7 +199,7 @@ class LateWriterSimulation {
 
     @Test
     void lateRecordsArriveOnceAndInOrderAlthoughTheFetchIsKilled() {
-        run(20, run -> {
+        run(TestSize.of(20, 4), run -> {
             var place = run.createSpecial(Map.of("max.message.bytes", "200"));
             var forgotten = run.transactionalProducer(run.source);
             run.operator.start();

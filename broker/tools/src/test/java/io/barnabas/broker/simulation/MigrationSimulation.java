@@ -126,7 +126,7 @@ class MigrationSimulation {
 
     private static SeedOutcome run(long seed) {
         var events = new EventQueue(seed, Integer.MAX_VALUE);
-        try (var failures = new UnexpectedFailures(Long.getLong("seed") == null)) {
+        try (var failures = new UnexpectedFailures(!SeedRange.isOneChosen())) {
             var arisen = new WholeMigration(
                             new SimulatedTime(events, failures),
                             MigrationRecipe.of(seed, events),
@@ -134,12 +134,7 @@ class MigrationSimulation {
                     .run();
             return new SeedOutcome(arisen, events.fingerprint());
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(
-                    "Seed " + seed + " fails: " + e.getMessage()
-                            + "\nRun it again with: ./mvnw -pl broker/tools -am test"
-                            + " -Dtest=MigrationSimulation#thePromisesHold -Dsurefire.failIfNoSpecifiedTests=false"
-                            + " -Dtest.jvm.args=-Dseed=" + seed + "\n" + events.history(),
-                    e);
+            throw new AssertionError("Seed " + seed + " fails: " + e.getMessage() + "\n" + events.history(), e);
         }
     }
 }

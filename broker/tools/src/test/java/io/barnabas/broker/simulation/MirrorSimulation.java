@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +71,10 @@ class MirrorSimulation {
 
     @Test
     void aMigrationLosesNothing() {
-        assertScenariosArise(run(SeedRange.of(1, FEW)));
+        var outcomes = run(SeedRange.of(1, TestSize.of(FEW, FEW / 4)));
+        if (!TestSize.isSmall()) {
+            assertScenariosArise(outcomes);
+        }
     }
 
     @Test
@@ -95,7 +99,7 @@ class MirrorSimulation {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        long seed = Long.getLong("seed", SEED_WITH_KILLS);
+        long seed = SeedRange.single(SEED_WITH_KILLS);
         assertEquals(run(seed), run(seed));
     }
 
@@ -106,7 +110,7 @@ class MirrorSimulation {
     }
 
     private static void assertScenariosArise(Collection<Outcome> outcomes) {
-        if (Long.getLong("seed") != null) {
+        if (SeedRange.isOneChosen()) {
             return;
         }
         for (var scenario : Scenario.values()) {
@@ -125,7 +129,7 @@ class MirrorSimulation {
     }
 
     private static Outcome run(long seed, boolean isTiered) {
-        boolean only = Long.getLong("seed") != null;
+        boolean only = SeedRange.isOneChosen();
         var scenario = Scenario.of(seed);
         var events = new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
@@ -140,13 +144,7 @@ class MirrorSimulation {
                     .hasRecords());
             return new Outcome(scenario, arose, hasUploads, events.fingerprint());
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(
-                    scenario + " failed with seed " + seed + ". Run it again with: ./mvnw -pl broker/tools -am test"
-                            + " -Dtest=MirrorSimulation#"
-                            + (isTiered ? "aMigrationIntoTieredTopicsLosesNothing" : "aMigrationLosesNothing")
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=-Dseed=" + seed + "\n"
-                            + events.history(),
-                    e);
+            throw new AssertionError(scenario + " failed with seed " + seed + "\n" + events.history(), e);
         }
     }
 

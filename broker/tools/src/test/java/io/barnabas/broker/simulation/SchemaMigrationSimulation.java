@@ -38,7 +38,7 @@ class SchemaMigrationSimulation {
 
     private static void run(long seed) {
         var events = new EventQueue(seed, Integer.MAX_VALUE);
-        try (var failures = new UnexpectedFailures(Long.getLong("seed") == null)) {
+        try (var failures = new UnexpectedFailures(!SeedRange.isOneChosen())) {
             new MovingRegistry(new SimulatedTime(events, failures)).run(/* isForced= */ seed % 2 == 0);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError("Seed " + seed + " fails: " + e.getMessage() + "\n" + events.history(), e);

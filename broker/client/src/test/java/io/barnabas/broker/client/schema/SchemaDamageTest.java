@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class SchemaDamageTest {
 
     @Test
     void damageGivesAResultOrARefusal() {
-        SeedRange.of(1, 10).stream().forEach(seed -> {
+        SeedRange.of(1, TestSize.of(10, 2)).stream().forEach(seed -> {
             try {
                 damage(new Random(seed), AVRO, SchemaSamples.AVRO_TEXT, SchemaSamples.AVRO_LINE);
                 damage(new Random(seed), PROTOBUF, SchemaSamples.PROTO_TEXT, SchemaSamples.PROTO_LINE);

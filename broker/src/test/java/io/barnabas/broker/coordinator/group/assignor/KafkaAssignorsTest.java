@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.Uuid;
 import org.apache.kafka.coordinator.group.api.assignor.PartitionAssignor;
 import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
@@ -36,18 +37,15 @@ class KafkaAssignorsTest {
     }
 
     private static void compare(Assignor ours, PartitionAssignor kafkas) {
-        Long only = Long.getLong("seed");
-        long first = only == null ? 1 : only;
-        for (long seed = first; seed < first + (only == null ? GROUPS : 1); seed++) {
+        SeedRange.of(1, GROUPS).forEach(seed -> {
             var world = new World(new Random(seed));
             for (int change = 0; change < CHANGES; change++) {
                 world.change();
-                long failing = seed;
                 var found = world.normalized(ours.assign(world.spec(), world::partitions));
-                assertEquals(world.askKafka(kafkas), found, () -> ours.name() + " with -Dseed=" + failing);
+                assertEquals(world.askKafka(kafkas), found, ours.name());
                 world.assigned = found;
             }
-        }
+        });
     }
 
     private static final class World {
