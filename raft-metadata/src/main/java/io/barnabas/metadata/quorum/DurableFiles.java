@@ -2,7 +2,6 @@ package io.barnabas.metadata.quorum;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,20 +11,25 @@ import java.nio.file.StandardOpenOption;
 final class DurableFiles {
     private DurableFiles() {}
 
-    static void makeDirectory(Path directory) throws IOException {
+    /** Also syncs a directory that exists already, because the process that made it may have ended before it could. */
+    static void makeDirectory(MetadataSpace space, Path directory) throws IOException {
+        var parent = directory.toAbsolutePath().getParent();
+        if (!Files.isDirectory(parent)) {
+            makeDirectory(space, parent);
+        }
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
-            force(directory.toAbsolutePath().getParent());
         }
+        force(space, parent);
     }
 
     /** Makes the creation, renaming and removal of files in a directory durable. */
-    static void force(Path directory) throws IOException {
+    static void force(MetadataSpace space, Path directory) throws IOException {
         if (File.separatorChar == '\\') {
             // On Windows, Java cannot open a directory.
             return;
         }
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (var channel = space.channel(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

@@ -72,9 +72,10 @@ final class FileRaftLog implements LogStorage {
      * @throws RaftLogCorruptException with path and position
      */
     synchronized void open() throws IOException {
-        DurableFiles.makeDirectory(directory);
+        DurableFiles.makeDirectory(space, directory);
         try {
             openSegments();
+            DurableFiles.force(space, directory);
         } catch (IOException | RuntimeException e) {
             closeSegments();
             throw e;
@@ -159,7 +160,7 @@ final class FileRaftLog implements LogStorage {
     private void openSegments() throws IOException {
         var files = files(directory);
         for (int i = 0; i < files.size(); i++) {
-            var segment = RaftSegment.open(files.get(i), i == files.size() - 1);
+            var segment = RaftSegment.open(space, files.get(i), i == files.size() - 1);
             var before = segments.lastEntry();
             segments.put(segment.firstIndex(), segment);
             if (before != null && before.getValue().lastIndex() + 1 != segment.firstIndex()) {
@@ -324,9 +325,8 @@ final class FileRaftLog implements LogStorage {
         synchronized (changing) {
             try {
                 for (var oldest = takeOldest(firstIndexKept); oldest != null; oldest = takeOldest(firstIndexKept)) {
-                    oldest.delete();
+                    oldest.delete(space);
                 }
-                DurableFiles.force(directory);
                 return true;
             } catch (IOException e) {
                 return failed("be shortened", e);
@@ -363,10 +363,9 @@ final class FileRaftLog implements LogStorage {
         lastRead = null;
         try {
             while (!segments.isEmpty() && segments.lastKey() > lastIndexKept) {
-                segments.lastEntry().getValue().delete();
+                segments.lastEntry().getValue().delete(space);
                 segments.pollLastEntry();
             }
-            DurableFiles.force(directory);
             if (!segments.isEmpty()) {
                 segments.lastEntry().getValue().truncateAfter(lastIndexKept);
             }
@@ -395,7 +394,7 @@ final class FileRaftLog implements LogStorage {
                 throw new IOException("a log cannot continue at entry " + nextIndex);
             }
             while (!segments.isEmpty()) {
-                segments.lastEntry().getValue().delete();
+                segments.lastEntry().getValue().delete(space);
                 segments.pollLastEntry();
             }
             segments.put(nextIndex, RaftSegment.create(space, directory, nextIndex));

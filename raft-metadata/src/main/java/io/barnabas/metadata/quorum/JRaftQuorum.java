@@ -91,7 +91,7 @@ public final class JRaftQuorum implements Quorum {
     private volatile NodeImpl node;
     private volatile boolean closed;
 
-    private JRaftQuorum(QuorumConfig config, RaftTransport transport, boolean areVotersFixed, MetadataSpace space) {
+    JRaftQuorum(QuorumConfig config, RaftTransport transport, boolean areVotersFixed, MetadataSpace space) {
         this.areVotersFixed = areVotersFixed;
         this.space = space;
         this.config = config;
@@ -100,7 +100,7 @@ public final class JRaftQuorum implements Quorum {
         this.snapshotDirectory = config.directory().resolve(SNAPSHOT_DIRECTORY);
         this.storage = new FileRaftStorage(logDirectory, config.directory(), space);
         this.committed = new CommittedFile(config.directory(), space);
-        this.self = new NewVoter(config.directory(), storage.log());
+        this.self = new NewVoter(config.directory(), space, storage.log());
         this.logged = new LoggedVoters(config.nodeId(), storage.log());
         this.admission = new VoterAdmission(
                 () -> node.getLastCommittedIndex(), voter -> logged.all().contains(voter));
@@ -166,6 +166,7 @@ public final class JRaftQuorum implements Quorum {
             space.open();
             fold = new LogFold(
                     listener,
+                    space,
                     new SnapshotSchedule(
                             config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace),
                     this::saveCommittedIndex,
@@ -251,7 +252,7 @@ public final class JRaftQuorum implements Quorum {
     }
 
     private void prepareDirectory() throws IOException {
-        DurableFiles.makeDirectory(config.directory());
+        DurableFiles.makeDirectory(space, config.directory());
         lockFile = FileChannel.open(
                 config.directory().resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean locked = false;
@@ -265,7 +266,8 @@ public final class JRaftQuorum implements Quorum {
                     + ": another broker is running with these data. Stop it, or use another directory: log.dirs and"
                     + " metadata.log.dir, or the option --data of `bin/barnabas start`.");
         }
-        DurableFiles.makeDirectory(snapshotDirectory);
+        // This also syncs a vote that a killed process has just renamed.
+        DurableFiles.makeDirectory(space, snapshotDirectory);
         // Earlier releases left their files readable for everybody, and so does JRaft when it copies a snapshot.
         OwnerOnly.restrict(snapshotDirectory);
         OwnerOnly.restrict(logDirectory);

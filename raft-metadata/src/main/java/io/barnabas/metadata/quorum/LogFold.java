@@ -30,6 +30,7 @@ final class LogFold implements StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(LogFold.class);
 
     private final QuorumListener listener;
+    private final MetadataSpace space;
     private final SnapshotSchedule schedule;
     private final CompletableFuture<Long> leadership = new CompletableFuture<>();
     /**
@@ -61,6 +62,7 @@ final class LogFold implements StateMachine {
      */
     LogFold(
             QuorumListener listener,
+            MetadataSpace space,
             SnapshotSchedule schedule,
             Runnable onNewVoters,
             Runnable onBatches,
@@ -68,6 +70,7 @@ final class LogFold implements StateMachine {
         this.onStepDown = onStepDown;
         this.onBatches = onBatches;
         this.listener = listener;
+        this.space = space;
         this.schedule = schedule;
         this.onNewVoters = onNewVoters;
     }
@@ -286,7 +289,7 @@ final class LogFold implements StateMachine {
     private void write(SnapshotWriter writer, Iterator<byte[]> pieces, Closure done) {
         try {
             var file = Path.of(writer.getPath(), SnapshotFile.NAME);
-            SnapshotFile.write(file, pieces);
+            SnapshotFile.write(space, file, pieces);
             boolean added = writer.addFile(SnapshotFile.NAME);
             if (added) {
                 snapshotBytes = Files.size(file);

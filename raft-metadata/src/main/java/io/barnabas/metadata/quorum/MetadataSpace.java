@@ -89,7 +89,7 @@ class MetadataSpace implements AutoCloseable {
         }
     }
 
-    /** Opens a file; overridden by tests. */
+    /** Opens a file or a directory. All writes and fsyncs begin here, so that tests can fail or lose them. */
     FileChannel channel(Path path, OpenOption... options) throws IOException {
         return OwnerOnly.open(path, options);
     }
@@ -136,7 +136,7 @@ class MetadataSpace implements AutoCloseable {
             channel.force(true);
         }
         Files.move(next, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableFiles.force(path.toAbsolutePath().getParent());
+        DurableFiles.force(this, path.toAbsolutePath().getParent());
     }
 
     /** Whether the disk is too full for a snapshot, which gets no space from the reserve. */

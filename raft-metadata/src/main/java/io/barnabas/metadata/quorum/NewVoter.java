@@ -23,6 +23,7 @@ final class NewVoter {
     private static final Logger LOG = LoggerFactory.getLogger(NewVoter.class);
 
     private final Path file;
+    private final MetadataSpace space;
     private final FileRaftLog log;
     private volatile boolean isCatchingUp;
     private volatile boolean reported;
@@ -30,7 +31,8 @@ final class NewVoter {
 
     private volatile LongSupplier knownIndex = () -> 0;
 
-    NewVoter(Path directory, FileRaftLog log) {
+    NewVoter(Path directory, MetadataSpace space, FileRaftLog log) {
+        this.space = space;
         this.file = directory.resolve(NAME);
         this.log = log;
     }
@@ -39,7 +41,7 @@ final class NewVoter {
     void load(boolean isEmpty) throws IOException {
         if (isEmpty && !Files.exists(file)) {
             Files.createFile(file);
-            DurableFiles.force(file.getParent());
+            DurableFiles.force(space, file.getParent());
         }
         isCatchingUp = Files.exists(file);
     }
@@ -122,7 +124,7 @@ final class NewVoter {
     synchronized void caughtUp() {
         try {
             if (Files.deleteIfExists(file)) {
-                DurableFiles.force(file.getParent());
+                DurableFiles.force(space, file.getParent());
             }
         } catch (IOException e) {
             LOG.warn(

@@ -50,7 +50,7 @@ final class RaftSegment implements AutoCloseable {
         var path = directory.resolve(nameOf(firstIndex));
         var channel = space.openOrCreate(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        DurableFiles.force(directory);
+        DurableFiles.force(space, directory);
         return new RaftSegment(path, channel, firstIndex);
     }
 
@@ -60,12 +60,16 @@ final class RaftSegment implements AutoCloseable {
      *
      * @throws RaftLogCorruptException with path and position
      */
-    static RaftSegment open(Path path, boolean last) throws IOException {
+    static RaftSegment open(MetadataSpace space, Path path, boolean last) throws IOException {
         long firstIndex = firstIndexOf(path);
-        var channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        var channel = space.channel(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         var segment = new RaftSegment(path, channel, firstIndex);
         try {
             segment.scan(last);
+            if (last) {
+                // A killed process may not have synced its last append, and this one acknowledges what it finds.
+                channel.force(true);
+            }
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
@@ -155,7 +159,6 @@ final class RaftSegment implements AutoCloseable {
                             + "). Restore this node's metadata directory from a backup.");
         }
         channel.truncate(sizeBytes);
-        channel.force(true);
     }
 
     private boolean hasLaterAppend(long end) throws IOException {
@@ -258,9 +261,11 @@ final class RaftSegment implements AutoCloseable {
         }
     }
 
-    void delete() throws IOException {
+    /** Deletes the file durably. If two deletions were pending, a power cut could leave a gap in the log. */
+    void delete(MetadataSpace space) throws IOException {
         channel.close();
         Files.delete(path);
+        DurableFiles.force(space, path.getParent());
     }
 
     @Override

@@ -27,8 +27,8 @@ final class SnapshotFile {
 
     private SnapshotFile() {}
 
-    static void write(Path file, Iterator<byte[]> pieces) throws IOException {
-        try (var channel = OwnerOnly.open(
+    static void write(MetadataSpace space, Path file, Iterator<byte[]> pieces) throws IOException {
+        try (var channel = space.channel(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             write(channel, ByteBuffer.allocate(Long.BYTES).putLong(MAGIC));
             while (pieces.hasNext()) {
@@ -48,7 +48,7 @@ final class SnapshotFile {
     private static void write(FileChannel channel, ByteBuffer filled) throws IOException {
         filled.flip();
         while (filled.hasRemaining()) {
-            channel.write(filled);
+            channel.write(filled, channel.size());
         }
     }
 

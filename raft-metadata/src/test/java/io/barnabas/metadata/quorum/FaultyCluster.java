@@ -1,5 +1,6 @@
 package io.barnabas.metadata.quorum;
 
+import java.util.SplittableRandom;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,14 +29,17 @@ final class FaultyCluster implements AutoCloseable {
     private static final int HEARTBEAT_MS = 40;
     private static final int PATIENCE_MS = 2 * ELECTION_TIMEOUT_MS;
     private static final int SNAPSHOT_AFTER_BYTES = 300;
+    private static final int RESERVE_BYTES = 1_000;
 
     private final Path home;
     private final int electionTimeoutMs;
     private final boolean mayChange;
     private final LoopbackTransport.Network network;
+    private final SplittableRandom random;
     private final Witness witness = new Witness();
     private final Map<Integer, JRaftQuorum> quorums = new TreeMap<>();
     private final Map<Integer, RecordedLog> logs = new TreeMap<>();
+    private final Map<Integer, PowerCutDisk> disks = new TreeMap<>();
     private final List<String> acknowledged = new ArrayList<>();
     private int proposed;
 
@@ -51,6 +55,7 @@ final class FaultyCluster implements AutoCloseable {
         this.home = home;
         this.mayChange = mayChange;
         this.electionTimeoutMs = electionTimeoutMs;
+        random = new SplittableRandom(seed);
         network = new LoopbackTransport.Network(seed);
         for (int node : mayChange ? List.of(1) : NODES) {
             start(node);
@@ -91,27 +96,39 @@ final class FaultyCluster implements AutoCloseable {
                 0);
         var log = new RecordedLog(node, witness);
         var transport = network.transportOf(node);
-        var quorum = mayChange ? JRaftQuorum.changing(transport, config) : JRaftQuorum.over(transport, config);
+        disks.put(node, new PowerCutDisk(directory(node)));
+        var space = disks.get(node).startProcess(directory(node), RESERVE_BYTES);
+        var quorum = new JRaftQuorum(config, transport, !mayChange, space);
         quorum.start(log);
         logs.put(node, log);
         quorums.put(node, quorum);
     }
 
     /**
-     * Stops a node as a crash would.
+     * Stops a node as a power cut would: it loses all or a part of what it has not synced.
      *
      * @param withinWrite whether the crash leaves a torn entry at the end of the log
      */
     void kill(int node, boolean withinWrite) throws IOException {
         network.kill(node);
-        quorums.remove(node).close();
-        logs.remove(node);
+        logs.get(node).expectFailure();
+        disks.get(node).killProcess();
+        stop(node);
         if (withinWrite) {
             try (var files = Files.list(directory(node).resolve("log"))) {
                 for (var last : files.sorted(Comparator.reverseOrder()).limit(1).toList()) {
                     Files.write(last, new byte[] {0, 0, 0, 60, 9, 9, 9, 9, 1, 0, 0}, StandardOpenOption.APPEND);
                 }
             }
+        }
+    }
+
+    /** Closes a node, and then cuts the power of its machine. */
+    void stop(int node) throws IOException {
+        quorums.remove(node).close();
+        logs.remove(node);
+        try (var disk = disks.remove(node)) {
+            disk.cutPower(random.nextBoolean() ? PowerCutDisk.Loss.ALL : PowerCutDisk.Loss.some(random));
         }
     }
 
@@ -225,6 +242,7 @@ final class FaultyCluster implements AutoCloseable {
     @Override
     public void close() {
         quorums.values().forEach(JRaftQuorum::close);
+        disks.values().forEach(PowerCutDisk::close);
         network.close();
     }
 }

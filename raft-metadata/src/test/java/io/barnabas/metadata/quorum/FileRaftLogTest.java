@@ -48,7 +48,7 @@ class FileRaftLogTest {
         return open(directory, new MetadataSpace(directory, 0));
     }
 
-    private static FileRaftLog open(Path directory, MetadataSpace space) {
+    static FileRaftLog open(Path directory, MetadataSpace space) {
         var log = new FileRaftLog(directory, space, SEGMENT_BYTES);
         var options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());
@@ -67,7 +67,7 @@ class FileRaftLogTest {
         return assertThrows(RaftLogCorruptException.class, log::open).getMessage();
     }
 
-    private static LogEntry entry(long index, String value) {
+    static LogEntry entry(long index, String value) {
         var entry = new LogEntry(EnumOutter.EntryType.ENTRY_TYPE_DATA);
         entry.setId(new LogId(index, TERM));
         entry.setData(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
@@ -84,7 +84,7 @@ class FileRaftLogTest {
         return entry;
     }
 
-    private static String value(LogEntry entry) {
+    static String value(LogEntry entry) {
         return StandardCharsets.UTF_8.decode(entry.getData().duplicate()).toString();
     }
 

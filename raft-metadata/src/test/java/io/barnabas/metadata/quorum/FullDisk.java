@@ -72,11 +72,9 @@ final class FullDisk extends MetadataSpace {
         return new Limited(FileChannel.open(path, options));
     }
 
-    private final class Limited extends FileChannel {
-        private final FileChannel channel;
-
+    private final class Limited extends ForwardingChannel {
         Limited(FileChannel channel) {
-            this.channel = channel;
+            super(channel);
         }
 
         @Override
@@ -86,99 +84,23 @@ final class FullDisk extends MetadataSpace {
                 throw new IOException("No space left on device");
             }
             long usable = usableBytes();
-            long grows = position + from.remaining() - channel.size();
+            long grows = position + from.remaining() - size();
             if (grows <= usable) {
-                return channel.write(from, position);
+                return super.write(from, position);
             }
             int fits = (int) (from.remaining() - grows + usable);
             if (fits <= 0) {
                 throw new IOException("No space left on device");
             }
-            int written = channel.write(from.slice(from.position(), fits), position);
+            int written = super.write(from.slice(from.position(), fits), position);
             from.position(from.position() + written);
             return written;
         }
 
         @Override
-        public int read(ByteBuffer into, long position) throws IOException {
-            return channel.read(into, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return channel.size();
-        }
-
-        @Override
-        public FileChannel truncate(long size) throws IOException {
-            channel.truncate(size);
-            return this;
-        }
-
-        @Override
         public void force(boolean metaData) throws IOException {
             beforeForce.run();
-            channel.force(metaData);
-        }
-
-        @Override
-        protected void implCloseChannel() throws IOException {
-            channel.close();
-        }
-
-        @Override
-        public int write(ByteBuffer from) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long write(ByteBuffer[] from, int offset, int length) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public int read(ByteBuffer into) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long read(ByteBuffer[] into, int offset, int length) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long position() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public FileChannel position(long position) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long transferTo(long position, long count, WritableByteChannel target) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public long transferFrom(ReadableByteChannel source, long position, long count) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public MappedByteBuffer map(MapMode mode, long position, long size) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public FileLock lock(long position, long size, boolean shared) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public FileLock tryLock(long position, long size, boolean shared) {
-            throw new UnsupportedOperationException();
+            super.force(metaData);
         }
     }
 }

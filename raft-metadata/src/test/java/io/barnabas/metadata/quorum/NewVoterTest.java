@@ -16,7 +16,7 @@ class NewVoterTest {
     @Test
     void nodesVoteOnlyForTheirKind() throws Exception {
         var request = RequestVoteRequest.getDefaultInstance();
-        var voter = new NewVoter(directory, null);
+        var voter = new NewVoter(directory, new MetadataSpace(directory, 0), null);
         for (boolean isNew : new boolean[] {true, false}) {
             if (isNew) {
                 voter.load(true);

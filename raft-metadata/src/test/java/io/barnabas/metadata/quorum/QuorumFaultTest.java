@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Three nodes run while connections break, messages are lost or late, and nodes crash and restart. All nodes must have
+ * Three nodes run while connections break, messages are lost or late, and nodes lose their power and restart. All nodes must have
  * all acknowledged batches in the same order, and no term may have two leaders. {@code -Dseed=N} repeats the same
  * faults, but not their exact timing.
  */
@@ -120,11 +120,11 @@ class QuorumFaultTest {
             awaitThatAllNodesVote(cluster);
             int away = cluster.awaitLeader() % 3 + 1;
             Await.until("the node knows a committed batch", () -> proposed(cluster) && cluster.hasNewest(away));
-            cluster.kill(away, false);
+            cluster.stop(away);
             replaceLogBySnapshot(cluster);
             cluster.start(away);
             awaitComplete(cluster, away);
-            cluster.kill(away, false);
+            cluster.stop(away);
             cluster.start(away);
             cluster.check();
         }

@@ -20,6 +20,7 @@ final class RecordedLog implements QuorumListener {
     private long lastIndex;
     private volatile long leadingTerm = -1;
     private volatile Throwable fatal;
+    private volatile boolean mayFail;
     private volatile Runnable whileWriting = () -> {};
 
     RecordedLog(int nodeId, Witness witness) {
@@ -42,6 +43,11 @@ final class RecordedLog implements QuorumListener {
 
     Throwable fatal() {
         return fatal;
+    }
+
+    /** The test is about to make the disk fail, so a failure of the node breaks no rule. */
+    void expectFailure() {
+        mayFail = true;
     }
 
     /** @param action runs on the thread that writes a snapshot */
@@ -114,6 +120,8 @@ final class RecordedLog implements QuorumListener {
     @Override
     public void onFatal(Throwable failure) {
         fatal = failure;
-        witness.failed(nodeId, failure);
+        if (!mayFail) {
+            witness.failed(nodeId, failure);
+        }
     }
 }

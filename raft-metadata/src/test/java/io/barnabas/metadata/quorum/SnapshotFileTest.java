@@ -40,7 +40,7 @@ class SnapshotFileTest {
     @Test
     void piecesCanBeReadAgain() throws Exception {
         for (var pieces : List.of(List.<String>of(), List.of("one"), List.of("one", "", "three"))) {
-            SnapshotFile.write(
+            SnapshotFile.write(new MetadataSpace(file.getParent(), 0), 
                     file, pieces.stream().map(SnapshotFileTest::bytes).iterator());
             assertEquals(pieces, read());
         }
@@ -48,7 +48,7 @@ class SnapshotFileTest {
 
     @Test
     void everyTruncationAndEveryFlippedByteIsDetected() throws Exception {
-        SnapshotFile.write(file, List.of(bytes("one"), bytes("two")).iterator());
+        SnapshotFile.write(new MetadataSpace(file.getParent(), 0), file, List.of(bytes("one"), bytes("two")).iterator());
         var whole = Files.readAllBytes(file);
         for (int at = 0; at < whole.length; at++) {
             Files.write(file, Arrays.copyOf(whole, at));

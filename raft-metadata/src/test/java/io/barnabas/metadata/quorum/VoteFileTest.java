@@ -36,6 +36,19 @@ class VoteFileTest {
     }
 
     @Test
+    void aVoteSurvivesAPowerCut() throws IOException {
+        for (int term = 1; term <= 2; term++) {
+            try (var disk = new PowerCutDisk(directory)) {
+                var vote = new VoteFile(directory, disk.startProcess(directory, 0));
+                assertTrue(vote.setTermAndVotedFor(term, NodeNames.of(term)));
+                disk.cutPower(PowerCutDisk.Loss.ALL);
+            }
+            assertEquals(term, open().getTerm());
+            assertEquals(NodeNames.of(term), open().getVotedFor());
+        }
+    }
+
+    @Test
     void everyFlippedBitIsDetected() throws IOException {
         open().setTermAndVotedFor(7, NodeNames.of(3));
         var file = directory.resolve(VoteFile.NAME);
