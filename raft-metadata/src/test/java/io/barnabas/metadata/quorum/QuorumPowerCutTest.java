@@ -1,9 +1,9 @@
 package io.barnabas.metadata.quorum;
 
-import java.nio.file.StandardCopyOption;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ class QuorumPowerCutTest {
         void assertStartsWithAllBatches() throws IOException {
             var log = new RecordedLog(1, witness);
             try (var disk = new PowerCutDisk(directory);
- var quorum = create(disk.startProcess(directory, 0))) {
+                    var quorum = create(disk.startProcess(directory, 0))) {
                 quorum.start(log);
                 assertEquals(
                         acknowledged,
@@ -84,8 +84,7 @@ class QuorumPowerCutTest {
 
     @Test
     void aSingleVoterSurvivesCutsThatKeepSomeUnsyncedChanges() {
-        SeedRange.of(1, 1)
-                .forEach(seed -> cutAtEachOperation(Loss.some(new SplittableRandom(seed))));
+        SeedRange.of(1, 1).forEach(seed -> cutAtEachOperation(Loss.some(new SplittableRandom(seed))));
     }
 
     private void cutAtEachOperation(Loss loss) throws Exception {

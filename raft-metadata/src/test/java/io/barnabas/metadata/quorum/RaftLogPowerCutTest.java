@@ -38,12 +38,14 @@ class RaftLogPowerCutTest {
             append(7, "g", "h"),
             append(9, "i", "j"),
             append(11, "k"),
-            new Step(log -> log.truncateSuffix(5), entries -> entries.tailMap(6L).clear()),
+            new Step(
+                    log -> log.truncateSuffix(5), entries -> entries.tailMap(6L).clear()),
             append(6, "F"),
             append(7, "G", "H"),
             append(9, "I", "J"),
             append(11, "K"),
-            new Step(log -> log.truncatePrefix(7), entries -> entries.headMap(7L).clear()),
+            new Step(
+                    log -> log.truncatePrefix(7), entries -> entries.headMap(7L).clear()),
             new Step(log -> log.reset(20), NavigableMap::clear),
             append(20, "t"));
 

@@ -40,15 +40,20 @@ class SnapshotFileTest {
     @Test
     void piecesCanBeReadAgain() throws Exception {
         for (var pieces : List.of(List.<String>of(), List.of("one"), List.of("one", "", "three"))) {
-            SnapshotFile.write(new MetadataSpace(file.getParent(), 0), 
-                    file, pieces.stream().map(SnapshotFileTest::bytes).iterator());
+            SnapshotFile.write(
+                    new MetadataSpace(file.getParent(), 0),
+                    file,
+                    pieces.stream().map(SnapshotFileTest::bytes).iterator());
             assertEquals(pieces, read());
         }
     }
 
     @Test
     void everyTruncationAndEveryFlippedByteIsDetected() throws Exception {
-        SnapshotFile.write(new MetadataSpace(file.getParent(), 0), file, List.of(bytes("one"), bytes("two")).iterator());
+        SnapshotFile.write(
+                new MetadataSpace(file.getParent(), 0),
+                file,
+                List.of(bytes("one"), bytes("two")).iterator());
         var whole = Files.readAllBytes(file);
         for (int at = 0; at < whole.length; at++) {
             Files.write(file, Arrays.copyOf(whole, at));

@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -68,6 +69,7 @@ final class Declarations {
 
     /** A private constructor counts, because it replaces the default one. */
     private static boolean isPrivateMethod(MethodTree method) {
-        return method.getReturnType() != null && method.getModifiers().getFlags().contains(Modifier.PRIVATE);
+        return method.getReturnType() != null
+                && method.getModifiers().getFlags().contains(Modifier.PRIVATE);
     }
 }

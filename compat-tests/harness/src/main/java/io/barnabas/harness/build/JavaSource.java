@@ -1,11 +1,10 @@
 package io.barnabas.harness.build;
 
-import java.util.Objects;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Objects;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

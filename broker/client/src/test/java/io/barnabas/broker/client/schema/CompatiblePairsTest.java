@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.networknt.schema.SpecificationVersion;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.generic.GenericData;
@@ -31,7 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Where we call a seeded pair compatible, the reader's library must read the writer's data. */
 class CompatiblePairsTest {
-    private static final int PAIRS = Integer.getInteger("schema.pairs", TestSize.of(600, 200));
+    private static final int PAIRS = Integer.getInteger("schema.pairs", 600);
     private static final long SEED = SeedRange.single(1);
 
     /** Avro 1.12.2 demands as many remaining bytes as an array would take in the reader's type, not the writer's. */
