@@ -90,7 +90,7 @@ final class BugCompiler {
                             .orElse(positions.getStartPosition(unit, body) + 1);
                     found.add(new Method(method.toString(), (int) position));
                 }
-                return super.visitMethod(method, unused);
+                return super.visitMethod(method, null);
             }
         }.scan(unit, null);
         return found;

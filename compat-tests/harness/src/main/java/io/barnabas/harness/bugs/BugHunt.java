@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 final class BugHunt {
     private static final String SIMULATION = "EverythingSimulation#nothingIsLostWhileADiskHasIt";
     private static final Pattern SEED = Pattern.compile("(?:-Dseed=|\\b[Ss]eed )(\\d+)");
-    private static final Duration TEST_LIMIT = Duration.ofMinutes(10);
+    private static final Duration TEST_LIMIT = Duration.ofMinutes(3);
     private static final Duration CONTROL_LIMIT = Duration.ofMinutes(60);
     private static final int CHARACTERS_OF_A_REASON = 160;
 

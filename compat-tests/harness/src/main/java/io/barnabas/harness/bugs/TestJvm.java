@@ -22,6 +22,7 @@ import io.barnabas.harness.TestProcesses;
  */
 record TestJvm(int slot, Path classes, Duration cpuLimit, List<String> options) {
     private static final long LOOK_MS = 100;
+    private static final int WALL_TIME_FACTOR = 5;
 
     /**
      * What a JVM has done.
@@ -60,8 +61,10 @@ record TestJvm(int slot, Path classes, Duration cpuLimit, List<String> options) 
 
     private Duration await(Process process) throws InterruptedException {
         var cpu = Duration.ZERO;
+        // A test that waits for ever uses no CPU time.
+        long endNs = System.nanoTime() + cpuLimit.multipliedBy(WALL_TIME_FACTOR).toNanos();
         try {
-            while (cpu.compareTo(cpuLimit) < 0 && !process.waitFor(LOOK_MS, TimeUnit.MILLISECONDS)) {
+            while (cpu.compareTo(cpuLimit) < 0 && System.nanoTime() - endNs < 0 && !process.waitFor(LOOK_MS, TimeUnit.MILLISECONDS)) {
                 cpu = process.info().totalCpuDuration().orElse(cpu);
             }
         } finally {
