@@ -84,6 +84,7 @@ final class ControllerClient implements ControlPlane {
                 metadata,
                 feedThread,
                 timer,
+                config.longValue("broker.heartbeat.interval.ms"),
                 () -> true,
                 failure -> onFatal.run());
         channel = new ActiveControllerChannel(

@@ -187,6 +187,7 @@ final class ControllerServer implements ControlPlane {
                 node.metadata(),
                 parts.add(new DaemonThreads("metadata-follower", 1)),
                 timer,
+                config.longValue("broker.heartbeat.interval.ms"),
                 this::needsFeed,
                 failure -> onFatal.run());
         var active = new ActiveControllerChannel(

@@ -1,5 +1,11 @@
 package io.barnabas.broker.network;
 
+import java.util.Arrays;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.barnabas.broker.quota.QuotaManager;
+import java.util.concurrent.TimeUnit;
+import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -25,17 +31,49 @@ import io.netty.channel.embedded.EmbeddedChannel;
  */
 public final class SimulatedListener {
     private final ConnectionPipeline pipeline;
+    private final Ticker ticker;
     private long connections;
+
+    /** A pool would give these bytes to another request, so a broker must not use them after their release. */
+    private static final class ReusedBytes extends UnpooledHeapByteBuf {
+        private ReusedBytes(ByteBufAllocator allocator, byte[] bytes) {
+            super(allocator, bytes, bytes.length);
+        }
+
+        @Override
+        protected void freeArray(byte[] array) {
+            Arrays.fill(array, (byte) 'x');
+        }
+    }
+
+    /** Gives the timers of a connection the time of the simulation. */
+    private record SimulatedTicker(LongSupplier time) implements Ticker {
+        @Override
+        public long initialNanoTime() {
+            return 0;
+        }
+
+        @Override
+        public long nanoTime() {
+            return time.getAsLong();
+        }
+
+        @Override
+        public void sleep(long delay, TimeUnit unit) {
+            throw new IllegalStateException("A simulated thread must not block");
+        }
+    }
 
     /**
      * @param requestThreads run the handlers of requests that may take long
      * @param nanoTime measures durations, in ns
      */
-    public SimulatedListener(HandlerRegistry registry, Executor requestThreads, LongSupplier nanoTime) {
+    public SimulatedListener(HandlerRegistry registry, Executor requestThreads, LongSupplier nanoTime, QuotaManager quotas) {
+        ticker = new SimulatedTicker(nanoTime);
         pipeline = new ConnectionPipeline(
                 NetworkSettings.DEFAULTS,
                 new ConnectionLimits(Integer.MAX_VALUE, nanoTime),
-                ListenerGuards.NONE,
+                new ListenerGuards(ListenerGuards.NONE.tls(), ListenerGuards.NONE.logins(), quotas),
                 new RequestQueue(requestThreads),
                 registry,
                 new FailureLog(),
@@ -61,10 +99,12 @@ public final class SimulatedListener {
 
     /** The broker's end of one connection. */
     public final class Socket {
-        private final EmbeddedChannel channel = new EmbeddedChannel();
+        private final EmbeddedChannel channel = EmbeddedChannel.builder().ticker(ticker).build();
         private final Connection connection;
         /** Whether the broker may have written or closed something since {@link #send} found nothing. */
         private boolean active = true;
+        /** When the next timer of the connection is due. */
+        private long dueNs;
 
         private Socket(Connection connection) {
             this.connection = connection;
@@ -89,7 +129,8 @@ public final class SimulatedListener {
         /** Passes on bytes that the client has sent. */
         public void receive(byte[] bytes) {
             if (channel.isOpen()) {
-                channel.writeInbound(Unpooled.wrappedBuffer(bytes));
+                active = true;
+                channel.writeInbound(new ReusedBytes(channel.alloc(), bytes));
             }
         }
 
@@ -97,10 +138,12 @@ public final class SimulatedListener {
          * Runs the waiting tasks of this connection. Returns the next bytes for the client, or null if there are none.
          */
         public byte[] send() {
-            if (!active && !channel.hasPendingTasks()) {
+            if (!active && ticker.nanoTime() < dueNs && !channel.hasPendingTasks()) {
                 return null;
             }
             channel.runPendingTasks();
+            long delayNs = channel.runScheduledPendingTasks();
+            dueNs = delayNs < 0 ? Long.MAX_VALUE : ticker.nanoTime() + delayNs;
             Object message = channel.readOutbound();
             active = message != null;
             if (message instanceof ByteBuf buffer) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.HashMap;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,7 +58,7 @@ final class BackupDrill {
         events = time.events();
         shop = new ShopApplications(cluster);
         damage = new ObjectDamage(cluster);
-        promises = new BackupPromises(events, shop, damage, minInsyncReplicas);
+        promises = new BackupPromises(cluster, shop, damage, minInsyncReplicas);
         lastOperator = new BackupOperator(time, cluster, damage);
         afterDisaster = new SimulatedStore(events);
     }
@@ -80,7 +82,7 @@ final class BackupDrill {
         lastOperator.watchLosses();
         cluster.network().store().watch(this::checkExpiry);
         startMs = events.nowMs();
-        long endMs = startMs + Recipe.BUSY_MS;
+        long endMs = startMs + recipe.busyMs();
         work.add(shop.run(() -> events.nowMs() >= endMs));
         var monitor = new RoutingClient(cluster, "monitor");
         var unused = monitor.watch(monitor.repeat(() -> isOver, 2 * MAX_PAUSE_MS, () -> new BackupCommands(monitor)
@@ -94,8 +96,8 @@ final class BackupDrill {
                         .run(new BackupJobRequest().verify(true), response -> {})));
         recipe.plan(Ingredient.RESTORES, 2, () -> operate(cluster, this::restoreBeside));
         recipe.plan(Ingredient.DAMAGED_OBJECTS, 4, this::damageObject);
-        events.afterMs(Recipe.BUSY_MS, this::helpWaitingLeaders);
-        recipe.later(events.between(Recipe.BUSY_MS / 3, Recipe.BUSY_MS), () -> {
+        events.afterMs(recipe.busyMs(), this::helpWaitingLeaders);
+        recipe.later(events.between(recipe.busyMs() / 3, recipe.busyMs()), () -> {
             events.log("store: is copied for the new cluster");
             afterDisaster.objects().putAll(cluster.network().store().objects());
         });
@@ -107,7 +109,7 @@ final class BackupDrill {
         BackupName.ofKey(call.key())
                 .filter(name -> call.kind() == CallKind.DELETE && committedMs.contains(name.timeMs()))
                 .ifPresent(name ->
-                        assertTrue(events.nowMs() - name.timeMs() >= MIN_DELETE_DELAY_MS, () -> "Too early: " + call));
+                        assertTrue(call.process().clock().nowMs() - name.timeMs() >= MIN_DELETE_DELAY_MS, () -> "Too early: " + call));
     }
 
     private void checkList(List<ListedBackup> backups) {
@@ -116,7 +118,7 @@ final class BackupDrill {
         if (node.isServing()) {
             backups.stream().filter(BackupPromises::isIncomplete).forEach(backup -> promises.checkAlert(backup, node));
             backups.stream()
-                    .filter(backup -> backup.timeMs() > startMs)
+                    .filter(backup -> backup.timeMs() > startMs + cluster.network().clocks().maxSkewMs())
                     .forEach(backup -> promises.noteReported(backup, node));
         }
     }
@@ -125,7 +127,7 @@ final class BackupDrill {
         if (events.chance(0.1)) {
             damage.hitBackup();
         } else {
-            damage.hitUpload(oneOf(shop.ledgers()).topic());
+            damage.hitUpload(events.oneOf(shop.ledgers()).topic());
         }
         if (damage.isAny()) {
             recipe.arose(Ingredient.DAMAGED_OBJECTS);
@@ -184,7 +186,7 @@ final class BackupDrill {
 
     /** Restores the topics of one application under other names. */
     private CompletableFuture<Void> restoreBeside(RoutingClient client) {
-        var ledgers = oneOf(List.of(
+        var ledgers = events.oneOf(List.of(
                 List.of(shop.orders, shop.invoices),
                 List.of(shop.positions, shop.bookmarks, shop.rows),
                 List.of(shop.clicks)));
@@ -220,7 +222,10 @@ final class BackupDrill {
         var network = new SimulatedNetwork(events, "restored");
         network.reach(afterDisaster);
         int size = (int) events.between(1, 2);
-        var settings = TieringRun.storeSettings(events, true);
+        var settings = new HashMap<>(TieringRun.storeSettings(events, true));
+        if (recipe.has(Ingredient.ACLS)) {
+            settings.putAll(AccessLoad.SETTINGS);
+        }
         var fresh = new SimulatedCluster(
                 network, size, false, 1, schemas.isPresent() ? RegistryLoad.enable(network, settings) : settings);
         time.drive(fresh);
@@ -264,7 +269,7 @@ final class BackupDrill {
                             .allMatch(ledger -> backup.topics().contains(ledger.topic())))
                     .filter(backup -> !damage.hasHitBackup(backup.name()))
                     .toList();
-            return usable.isEmpty() ? completedFuture(null) : task.apply(oneOf(usable));
+            return usable.isEmpty() ? completedFuture(null) : task.apply(events.oneOf(usable));
         });
     }
 
@@ -307,9 +312,5 @@ final class BackupDrill {
             all = all.thenCompose(done -> step.apply(ledger));
         }
         return all;
-    }
-
-    private <T> T oneOf(List<T> choices) {
-        return choices.get(events.random().nextInt(choices.size()));
     }
 }

@@ -94,17 +94,10 @@ final class BackupOperator {
         for (var producer : logOfLeader(partition).activeProducers()) {
             if (producer.currentTransactionStartOffset() >= 0
                     && producer.producerId() == Long.parseLong(named.group(3))) {
-                var marker = new WriteTxnMarkersRequest.WritableTxnMarker()
-                        .producerId(producer.producerId())
-                        .producerEpoch(producer.producerEpoch())
-                        .coordinatorEpoch(Math.max(0, producer.coordinatorEpoch()))
-                        .topics(List.of(new WriteTxnMarkersRequest.WritableTxnMarkerTopic()
-                                .name(partition.topic())
-                                .partitionIndexes(List.of(partition.partition()))));
                 new SimulatedAdmin(time, cluster)
                         .<WriteTxnMarkersResponse>ask(
                                 () -> leader(partition),
-                                () -> new WriteTxnMarkersRequest().markers(List.of(marker)),
+                                () -> HangingTransactions.abort(partition, producer),
                                 1,
                                 response -> true);
             }

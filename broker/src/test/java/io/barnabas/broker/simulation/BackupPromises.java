@@ -22,6 +22,8 @@ final class BackupPromises {
     private final ShopApplications shop;
     private final ObjectDamage damage;
     private final int minInsyncReplicas;
+    /** A backup has the time of a broker's clock. */
+    private final long skewMs;
     /** A backup was finished by the time at which it was first listed. */
     private final Map<String, Long> firstListedMs = new HashMap<>();
 
@@ -30,8 +32,9 @@ final class BackupPromises {
     private final List<Map.Entry<Long, TopicClient.KeyValue>> uncommitted = new ArrayList<>();
 
     /** @param minInsyncReplicas the brokers' default, which no topic lowers */
-    BackupPromises(EventQueue events, ShopApplications shop, ObjectDamage damage, int minInsyncReplicas) {
-        this.events = events;
+    BackupPromises(SimulatedCluster cluster, ShopApplications shop, ObjectDamage damage, int minInsyncReplicas) {
+        this.events = cluster.events();
+        this.skewMs = cluster.network().clocks().maxSkewMs();
         this.shop = shop;
         this.damage = damage;
         this.minInsyncReplicas = minInsyncReplicas;
@@ -119,7 +122,7 @@ final class BackupPromises {
     private long deletedInput(ListedBackup backup, RestoredTopic orders) {
         long named = orders.namedDeletedInput(shop.orders.topic());
         boolean canGoBack = reportedMs.entrySet().stream()
-                .anyMatch(each -> each.getValue() < backup.timeMs() && !damage.hasHitBackupSince(each.getKey()));
+                .anyMatch(each -> each.getValue() < backup.timeMs() - skewMs && !damage.hasHitBackupSince(each.getKey()));
         assertTrue(
                 named == 0 || (!wasComplete(backup) && !canGoBack && named <= shop.orders.purgedOffset()),
                 () -> "The backup " + backup.name() + " gives up the orders below " + named + " without need");
@@ -154,7 +157,7 @@ final class BackupPromises {
 
     /** Precondition: the coordinator that was asked has not changed since the restore. */
     void checkGroupIsRestored(ListedBackup backup, RestoredTopic orders) {
-        long least = isComplete(backup) ? shop.offsetBefore(backup.timeMs()) : -1;
+        long least = isComplete(backup) ? shop.offsetBefore(backup.timeMs() - skewMs) : -1;
         assertTrue(
                 orders.groupOffset() >= least,
                 () -> "The group is at " + orders.groupOffset() + ", but had reached " + least);
@@ -204,7 +207,7 @@ final class BackupPromises {
         if (wasComplete(backup)) {
             long finishedMs = firstListedMs.getOrDefault(backup.name(), events.nowMs());
             ledger.writes().stream()
-                    .filter(write -> write.acknowledgedMs() < backup.timeMs() && ledger.wasKeptUntil(write, finishedMs))
+                    .filter(write -> write.acknowledgedMs() < backup.timeMs() - skewMs && ledger.wasKeptUntil(write, finishedMs + skewMs))
                     .forEach(write ->
                             demand(ledger, topic, write, "The backup " + backup.name() + " is called complete"));
         }

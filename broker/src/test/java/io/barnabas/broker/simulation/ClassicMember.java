@@ -18,7 +18,7 @@ final class ClassicMember extends GroupMember {
     /** The last version with which a new member joins at once. */
     private static final int JOIN_VERSION = 3;
 
-    private static final int SESSION_TIMEOUT_MS = 6_000;
+    private static final int REBALANCE_TIMEOUT_MS = 5_000;
 
     ClassicMember(SimulatedCluster cluster, String name, GroupHistory group, String topic, int commits) {
         super(cluster, name, group, topic, commits);

@@ -29,6 +29,8 @@ final class ClientConnection {
     /** The longest time until the other side notices that a machine has lost power. */
     private static final long MAX_SILENCE_NS = 5_000_000_000L;
 
+    private static final long MAX_PATIENCE_MS = 100;
+
     private final SimulatedNetwork network;
     private final EventQueue events;
     private final SimulatedProcess client;
@@ -40,6 +42,8 @@ final class ClientConnection {
     private byte[] received = new byte[0];
     private int correlationId;
     private boolean open = true;
+    /** Whether the client has given up, while its last requests are still on their way. */
+    private boolean lingers;
 
     private record Pending(
             ApiKey api, short version, int correlationId, long sentNs, BiConsumer<ApiMessage, IOException> whenDone) {}
@@ -76,13 +80,14 @@ final class ClientConnection {
 
         private void carry(Runnable delivery) {
             underWay.add(delivery);
-            lastNs = Math.max(lastNs + 1, events.nanoTime() + events.between(MIN_LATENCY_NS, MAX_LATENCY_NS));
+            long latencyNs = events.between(MIN_LATENCY_NS, MAX_LATENCY_NS) + network.drawDelayNs(from, to);
+            lastNs = Math.max(lastNs + 1, events.nanoTime() + latencyNs);
             events.afterNs(lastNs - events.nanoTime(), this::deliver);
         }
 
         private void deliver() {
             if (network.isCut(from, to)) {
-                if (open) {
+                if (isOpenAtServer()) {
                     events.afterNs(events.between(0, MAX_REPEAT_NS), this::deliver);
                 }
             } else {
@@ -102,6 +107,31 @@ final class ClientConnection {
 
     boolean isOpen() {
         return open;
+    }
+
+    boolean isOpenAtServer() {
+        return open || (lingers && server.isAlive());
+    }
+
+    /** Whether no request waits for its response. */
+    boolean isIdle() {
+        return unanswered.isEmpty();
+    }
+
+    /** Holds the next request back in the network. Its client gives up and tries again, long before it arrives. */
+    void arriveLate(long delayMs) {
+        toServer.lastNs = Math.max(toServer.lastNs, events.nanoTime() + delayMs * 1_000_000);
+        events.afterMs(events.between(1, Math.min(delayMs, MAX_PATIENCE_MS)), () -> {
+            if (open) {
+                open = false;
+                lingers = true;
+                toServer.carry(() -> events.afterMs(MAX_PATIENCE_MS, () -> {
+                    lingers = false;
+                    server.run(() -> socket.close());
+                }));
+                failUnanswered();
+            }
+        });
     }
 
     /** Whether the broker has not closed the connection either, which the client would learn a little later. */
@@ -128,7 +158,9 @@ final class ClientConnection {
     private void transmit(ApiMessage request, int version) {
         var frame = RawClient.frame(
                 request, version, correlationId, client == null ? "client" : "broker-" + client.nodeId());
-        network.traffic().sent(ApiKey.of(request.apiKey()).orElseThrow(), frame.length);
+        var api = ApiKey.of(request.apiKey()).orElseThrow();
+        network.traffic().sent(api, frame.length);
+        network.watcher().request(this, api, version);
         var bytes = ByteBuffer.allocate(Integer.BYTES + frame.length)
                 .putInt(frame.length)
                 .put(frame)
@@ -142,7 +174,7 @@ final class ClientConnection {
 
     private void toServer(byte[] bytes) {
         toServer.carry(() -> server.run(() -> {
-            if (open) {
+            if (isOpenAtServer()) {
                 socket.receive(bytes);
             }
         }));
@@ -162,7 +194,7 @@ final class ClientConnection {
 
     /** Sends what the broker has written. Called after each event of the broker. */
     void pump() {
-        if (!open || socket == null) {
+        if (!isOpenAtServer() || socket == null) {
             return;
         }
         for (var bytes = socket.send(); bytes != null; bytes = socket.send()) {
@@ -247,6 +279,10 @@ final class ClientConnection {
         }
         open = false;
         server.run(() -> socket.close());
+        failUnanswered();
+    }
+
+    private void failUnanswered() {
         inClient(() -> {
             for (var request = unanswered.poll(); request != null; request = unanswered.poll()) {
                 request.whenDone.accept(null, new IOException("The connection ended"));

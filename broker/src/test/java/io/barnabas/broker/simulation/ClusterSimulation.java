@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.harness.TestSize;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,28 +25,25 @@ class ClusterSimulation {
     private static final int FEW = 30;
     private static final int FEW_OF_THREE = 10;
 
-    /** The kinds of clusters, each with the test for a few seeds. */
     private enum Kind {
-        ONE_BROKER(1, "oneBrokerLosesNoAcknowledgedRecords"),
-        THREE_BROKERS(3, "threeBrokersLoseNoAcknowledgedRecords");
+        ONE_BROKER(1),
+        THREE_BROKERS(3);
 
         private final int brokers;
-        private final String test;
 
-        Kind(int brokers, String test) {
+        Kind(int brokers) {
             this.brokers = brokers;
-            this.test = test;
         }
     }
 
     @Test
     void oneBrokerLosesNoAcknowledgedRecords() {
-        run(Kind.ONE_BROKER, SeedRange.of(1, FEW));
+        run(Kind.ONE_BROKER, SeedRange.of(1, TestSize.of(FEW, 10)));
     }
 
     @Test
     void threeBrokersLoseNoAcknowledgedRecords() {
-        run(Kind.THREE_BROKERS, SeedRange.of(1, FEW_OF_THREE));
+        run(Kind.THREE_BROKERS, SeedRange.of(1, TestSize.of(FEW_OF_THREE, 3)));
     }
 
     @Test
@@ -74,7 +73,7 @@ class ClusterSimulation {
 
     /** Returns a number that differs for runs that differ in any event. */
     private static long run(Kind kind, long seed) {
-        boolean only = Long.getLong("seed") != null;
+        boolean only = SeedRange.isOneChosen();
         var events = new EventQueue(seed);
         try (var failures = new UnexpectedFailures(!only)) {
             new Run(events, failures, kind).run();
@@ -83,12 +82,7 @@ class ClusterSimulation {
             }
             return events.fingerprint();
         } catch (Throwable e) {
-            throw new AssertionError(
-                    "Failed with seed " + seed + ". Run it again with: ./mvnw -pl broker -am test"
-                            + " -Dtest=ClusterSimulation#" + kind.test
-                            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtest.jvm.args=-Dseed=" + seed + "\n"
-                            + events.history(),
-                    e);
+            throw new AssertionError("Failed with seed " + seed + "\n" + events.history(), e);
         }
     }
 
@@ -122,10 +116,7 @@ class ClusterSimulation {
             int minInsyncReplicas = brokers == 1 ? 1 : (int) events.between(1, 2);
             this.cluster = new SimulatedCluster(events, brokers, durable, minInsyncReplicas);
             this.shares = brokers > 1 && events.chance(0.4);
-            this.transactions = brokers > 1 && events.chance(0.4) ? new TransactionHistory() : null;
-            if (transactions != null) {
-                cluster.destroyed().listen(id -> true, offset -> transactions.recordsLost());
-            }
+            this.transactions = brokers > 1 && events.chance(0.4) ? new TransactionHistory(cluster) : null;
         }
 
         void run() {
@@ -170,8 +161,8 @@ class ClusterSimulation {
             readers.forEach(Reader::stop);
             var audits = new ArrayList<SimulatedClient>();
             targets.forEach(target -> audits.add(new Reader(cluster, "audit of " + target.history(), target, true)));
-            boolean auditsTransactions = transactions != null && !transactions.mayHaveLost();
-            if (auditsTransactions) {
+            if (transactions != null) {
+                audits.add(new HangingTransactions(cluster, transactions));
                 targets.forEach(target -> audits.add(
                         new Reader(cluster, "committed audit of " + target.history(), target, true, transactions)));
                 transactionalProducers.forEach((producer, topic) ->
@@ -181,7 +172,7 @@ class ClusterSimulation {
             audits.forEach(client -> client.stepWithin(1));
             await(audits);
             sharedTopics.forEach(SharedTopic::complete);
-            if (auditsTransactions) {
+            if (transactions != null) {
                 transactions.check();
             }
         }
@@ -254,7 +245,7 @@ class ClusterSimulation {
                 var reader = new Reader(cluster, "reader" + readers.size(), target, false);
                 readers.add(reader);
                 reader.stepWithin(100);
-                if (transactions == null && events.chance(0.3)) {
+                if (events.chance(0.3)) {
                     begin(new RecordDeleter(cluster, target, (int) events.between(1, 4)));
                 }
             }

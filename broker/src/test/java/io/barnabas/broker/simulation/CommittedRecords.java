@@ -1,5 +1,14 @@
 package io.barnabas.broker.simulation;
 
+import java.util.stream.Stream;
+
+import io.barnabas.broker.partition.Leadership;
+import io.barnabas.protocol.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Consumer;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -37,69 +46,104 @@ final class CommittedRecords {
     /** The highest high watermark that any replica has had. */
     private final Map<TopicIdPartition, Long> highWatermarks = new HashMap<>();
 
-    /** The leader epoch in which a partition last lost all copies of some records. */
-    private final Map<TopicIdPartition, Integer> lossEpochs = new HashMap<>();
-    /** These may turn up again, from an old volume or from a response that was on its way. */
-    private final Set<LostBatch> lost = new HashSet<>();
+    private final Map<TopicIdPartition, List<Consumer<RecordBatch>>> listeners = new HashMap<>();
+    private final Map<String, List<Consumer<RecordBatch>>> topicListeners = new HashMap<>();
+    /** How many replicas each node had while it served; −1 while it did not. */
+    private final Map<Integer, Integer> replicaCounts = new HashMap<>();
+    /** The partitions whose in-sync replicas must be checked again. */
+    private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
 
-    private final Set<TopicIdPartition> givenUp = new HashSet<>();
+    private final EventQueue events;
+    private final Losses losses;
+    /** The metadata with which all in-sync replicas were checked; null if that is due again. */
+    private MetadataImage checkedImage;
+
     private boolean compacts;
 
-    private record LostBatch(TopicIdPartition partition, long baseOffset, int leaderEpoch) {}
+    record Batch(
+            long nextOffset,
+            int leaderEpoch,
+            long crc,
+            int nodeId,
+            int sizeBytes,
+            long timestampMs,
+            long committedMs) {}
 
-    record Batch(long nextOffset, int leaderEpoch, long crc, int nodeId, int sizeBytes, long timestampMs) {}
+    private record Seen(LogView view, Leadership leadership) {}
 
-    private record Seen(int leaderEpoch, long highWatermark) {}
+    CommittedRecords(EventQueue events, Losses losses) {
+        this.events = events;
+        this.losses = losses;
+    }
+
+    /** Calls back with each batch of a partition when a replica first commits it. */
+    void listen(TopicIdPartition id, Consumer<RecordBatch> listener) {
+        listeners.computeIfAbsent(id, first -> new ArrayList<>()).add(listener);
+    }
+
+    /** Likewise for all partitions of a topic, which need not exist yet. */
+    void listenToTopic(String topic, Consumer<RecordBatch> listener) {
+        topicListeners.computeIfAbsent(topic, first -> new ArrayList<>()).add(listener);
+    }
 
     /** From now on, a batch of a compacted topic may lose records. */
     void allowCompaction() {
         compacts = true;
     }
 
-    /** No disk has the records from the first offset on, and no object has those from the second on. */
+    /** No replica that may lead has the records from the first offset on, and no object has those from the second on. */
     void destroyed(TopicIdPartition id, long endOnDisks, long endInStore, int leaderEpoch) {
-        var tail = of(id).tailMap(Math.max(endOnDisks, endInStore), true);
-        tail.forEach((offset, batch) -> lost.add(new LostBatch(id, offset, batch.leaderEpoch)));
+        long offset = Math.max(endOnDisks, endInStore);
+        var tail = of(id).tailMap(offset, true);
+        long fromMs = tail.values().stream().mapToLong(Batch::committedMs).min().orElse(events.nowMs());
+        losses.add(id, offset, Math.max(0, end(id) - offset), leaderEpoch, fromMs);
         tail.clear();
         highWatermarks.put(id, endOnDisks > endInStore ? endOnDisks : 0);
-        lossEpochs.put(id, leaderEpoch);
     }
 
-    /** The operator has allowed an election that may lose any record of this partition. */
-    void giveUp(TopicIdPartition id) {
-        givenUp.add(id);
-        of(id).clear();
-        highWatermarks.remove(id);
+    /** Checks the replicas of a node after an event. */
+    @SuppressWarnings("ReferenceEquality") // Both are immutable, and most events leave the same objects.
+    void check(int nodeId, SimulatedNode node, boolean mayHaveLost) {
+        int count = 0;
+        for (var partition : node.partitions()) {
+            count++;
+            var before = seen.get(partition);
+            if (before == null
+                    || before.view != partition.log().view()
+                    || before.leadership != partition.leadership()) {
+                check(nodeId, partition, before, mayHaveLost);
+            }
+        }
+        Integer served = node.isServing() ? count : -1;
+        if (!served.equals(replicaCounts.put(nodeId, served))) {
+            checkedImage = null;
+        }
     }
 
-    boolean isGivenUp(TopicIdPartition id) {
-        return givenUp.contains(id);
-    }
-
-    /** Checks a replica after an event. */
-    void check(int nodeId, Partition partition, boolean mayHaveLost) {
+    private void check(int nodeId, Partition partition, Seen before, boolean mayHaveLost) {
         var view = partition.log().view();
         var leadership = partition.leadership();
-        var before = seen.get(partition);
-        if (before != null
-                && before.highWatermark == view.highWatermark()
-                && before.leaderEpoch == leadership.epoch()) {
-            return;
-        }
+        seen.put(partition, new Seen(view, leadership));
+        changed.add(partition.id());
         checkOrder(nodeId, partition, view);
         if (before != null) {
+            int epoch = before.leadership.epoch();
+            long highWatermark = before.view.highWatermark();
+            if (epoch == leadership.epoch()
+                    && highWatermark == view.highWatermark()
+                    && before.leadership.local() == leadership.local()) {
+                return;
+            }
             check(
-                    before.leaderEpoch <= leadership.epoch() || leadership.epoch() < 0,
+                    epoch <= leadership.epoch() || leadership.epoch() < 0,
                     partition,
                     nodeId,
-                    "goes back to leader epoch " + leadership.epoch() + " from " + before.leaderEpoch);
+                    () -> "goes back to leader epoch " + leadership.epoch() + " from " + epoch);
             check(
-                    before.highWatermark <= view.highWatermark()
-                            || before.leaderEpoch != leadership.epoch()
-                            || !leadership.local(),
+                    highWatermark <= view.highWatermark() || epoch != leadership.epoch() || !before.leadership.local(),
                     partition,
                     nodeId,
-                    "has its high watermark fall from " + before.highWatermark + " to " + view.highWatermark());
+                    () -> "has its high watermark fall from " + highWatermark + " to " + view.highWatermark());
         }
         if (leadership.local()) {
             var other = leaders.computeIfAbsent(partition.id(), id -> new HashMap<>())
@@ -108,62 +152,70 @@ final class CommittedRecords {
                     other == null || other == nodeId,
                     partition,
                     nodeId,
-                    "leads in epoch " + leadership.epoch() + " as node " + other + " did");
+                    () -> "leads in epoch " + leadership.epoch() + " as node " + other + " did");
         }
-        seen.put(partition, new Seen(leadership.epoch(), view.highWatermark()));
-        if (!isGivenUp(partition.id())) {
-            note(nodeId, partition, before, mayHaveLost);
-        }
-    }
-
-    /** After a loss, only the later leaders decide which records count. */
-    private boolean isCredible(Partition partition) {
-        var lossEpoch = lossEpochs.get(partition.id());
-        return lossEpoch == null
-                || (partition.leadership().local() && partition.leadership().epoch() > lossEpoch);
+        note(nodeId, partition, before, mayHaveLost);
     }
 
     private void note(int nodeId, Partition partition, Seen before, boolean mayHaveLost) {
         var view = partition.log().view();
         var leadership = partition.leadership();
+        boolean isCredible = losses.spare(
+                partition.id(),
+                new ReplicaView(events.nowMs(), leadership.epoch(), leadership.local(), false, false),
+                Long.MAX_VALUE);
         // A copy that has just jumped to the log start of its source has no record that its followers could lack.
         boolean hasJumped = leadership.mode() == WriteMode.MIRRORED && view.highWatermark() <= view.localStartOffset();
         // Nor has a restored leader at its tiered end: they would get these records from the store.
         var tier = partition.tier();
         if (!hasJumped
-                && isCredible(partition)
+                && isCredible
                 && (tier == null || view.highWatermark() > tier.pointer().endOffset())) {
             highWatermarks.merge(partition.id(), view.highWatermark(), Math::max);
         }
         if (!mayHaveLost) {
             boolean isNew = before == null
-                    || (before.leaderEpoch != leadership.epoch() && lossEpochs.containsKey(partition.id()));
-            compare(nodeId, partition, isNew ? view.logStartOffset() : before.highWatermark, view);
+                    || (leadership.local()
+                            && !(before.leadership.local() && before.leadership.epoch() == leadership.epoch())
+                            && losses.touchSince(partition.id()::equals, 0));
+            compare(nodeId, partition, isNew ? view.logStartOffset() : before.view.highWatermark(), isCredible);
         }
     }
 
     /**
-     * Checks that the replicas that are in sync by the committed metadata have everything below the high watermark. Any
+     * Checks that the replicas that are in sync or eligible by the committed metadata have everything below the high watermark. Any
      * of them may be elected next.
      *
      * @param nodes by id. Until a broker serves, the metadata may count an earlier process as in sync
      */
+    @SuppressWarnings("ReferenceEquality") // Comparing the content would cost more than the check.
     void checkInSync(MetadataImage image, IntFunction<SimulatedNode> nodes) {
-        for (var topic : image.topics().all()) {
-            for (var partition : topic.partitions()) {
-                var id = new TopicIdPartition(topic.id(), topic.name(), partition.partition());
-                // Without eligible leader replicas, the last member stays listed whatever befalls it. It must not lead.
-                long highWatermark =
-                        partition.leader() == PartitionImage.NO_LEADER ? 0 : highWatermarks.getOrDefault(id, 0L);
-                for (int member : partition.isr()) {
-                    var node = nodes.apply(member);
-                    long end = highWatermark == 0 || !node.isServing() ? highWatermark : end(node, id);
-                    if (end < highWatermark) {
-                        throw new AssertionError(
-                                id + " has the high watermark " + highWatermark + ", but the log of node " + member
-                                        + " ends at " + end + ". It is in sync: " + partition);
-                    }
-                }
+        if (checkedImage == null || checkedImage.topics() != image.topics()) {
+            checkedImage = image;
+            changed.addAll(DestroyedRecords.partitions(image).keySet());
+        }
+        if (changed.isEmpty()) {
+            return;
+        }
+        for (var id : changed) {
+            var topic = image.topics().byId(id.topicId());
+            var partition = topic == null ? null : topic.partition(id.topicPartition().partition());
+            // Without eligible leader replicas, the last member stays listed whatever befalls it. It must not lead.
+            if (partition != null && partition.leader() != PartitionImage.NO_LEADER) {
+                checkInSync(id, partition, nodes);
+            }
+        }
+        changed.clear();
+    }
+
+    private void checkInSync(TopicIdPartition id, PartitionImage partition, IntFunction<SimulatedNode> nodes) {
+        long highWatermark = highWatermarks.getOrDefault(id, 0L);
+        for (int member : Stream.concat(partition.isr().stream(), partition.elr().stream()).toList()) {
+            var node = nodes.apply(member);
+            long end = highWatermark == 0 || !node.isServing() ? highWatermark : end(node, id);
+            if (end < highWatermark) {
+                throw new AssertionError(id + " has the high watermark " + highWatermark + ", but the log of node "
+                        + member + " ends at " + end + ". It is in sync or eligible: " + partition);
             }
         }
     }
@@ -187,8 +239,8 @@ final class CommittedRecords {
                         + " and log end " + view.logEndOffset());
     }
 
-    private void compare(int nodeId, Partition partition, long from, LogView view) {
-        var known = committed.computeIfAbsent(partition.id(), id -> new TreeMap<>());
+    private void compare(int nodeId, Partition partition, long from, boolean isCredible) {
+        var view = partition.log().view();
         long offset = Math.max(from, view.localStartOffset());
         while (offset < view.highWatermark()) {
             long next = offset;
@@ -196,29 +248,11 @@ final class CommittedRecords {
                 if (batch.nextOffset() > view.highWatermark()) {
                     break;
                 }
-                var here = new Batch(
-                        batch.nextOffset(),
-                        batch.partitionLeaderEpoch(),
-                        batch.crc(),
-                        nodeId,
-                        batch.sizeBytes(),
-                        batch.maxTimestamp());
-                boolean isLost = !isCredible(partition)
-                        && lost.contains(new LostBatch(partition.id(), batch.baseOffset(), here.leaderEpoch));
-                var there = isLost ? null : known.putIfAbsent(batch.baseOffset(), here);
-                check(
-                        there == null
-                                || there.nextOffset == here.nextOffset
-                                        && there.leaderEpoch == here.leaderEpoch
-                                        && (there.crc == here.crc
-                                                || (compacts
-                                                        && partition
-                                                                .log()
-                                                                .config()
-                                                                .compact())),
-                        partition,
-                        nodeId,
-                        () -> "has committed " + here + " at " + batch.baseOffset() + " where there was " + there);
+                // Lost batches may turn up again, from an old volume or from a response that was on its way.
+                if (isCredible
+                        || !losses.mayInclude(partition.id(), batch.nextOffset(), batch.partitionLeaderEpoch())) {
+                    compare(nodeId, partition, batch);
+                }
                 next = batch.nextOffset();
             }
             if (next == offset) {
@@ -226,6 +260,31 @@ final class CommittedRecords {
             }
             offset = next;
         }
+    }
+
+    private void compare(int nodeId, Partition partition, RecordBatch batch) {
+        var here = new Batch(
+                batch.nextOffset(),
+                batch.partitionLeaderEpoch(),
+                batch.crc(),
+                nodeId,
+                batch.sizeBytes(),
+                batch.maxTimestamp(),
+                events.nowMs());
+        var there = of(partition.id()).putIfAbsent(batch.baseOffset(), here);
+        if (there == null) {
+            listeners.getOrDefault(partition.id(), List.of()).forEach(listener -> listener.accept(batch));
+            topicListeners.getOrDefault(partition.id().topic(), List.of()).forEach(listener -> listener.accept(batch));
+            return;
+        }
+        boolean mayBeCompacted = compacts && partition.log().config().compact();
+        check(
+                there.nextOffset == here.nextOffset
+                        && there.leaderEpoch == here.leaderEpoch
+                        && (there.crc == here.crc || mayBeCompacted),
+                partition,
+                nodeId,
+                () -> "has committed " + here + " at " + batch.baseOffset() + " where there was " + there);
     }
 
     static ByteBuffer read(Partition partition, long offset) {
@@ -255,13 +314,7 @@ final class CommittedRecords {
 
     private static void check(boolean holds, Partition partition, int nodeId, Supplier<String> otherwise) {
         if (!holds) {
-            check(false, partition, nodeId, otherwise.get());
-        }
-    }
-
-    private static void check(boolean holds, Partition partition, int nodeId, String otherwise) {
-        if (!holds) {
-            throw new AssertionError(partition + " on node " + nodeId + " " + otherwise);
+            throw new AssertionError(partition + " on node " + nodeId + " " + otherwise.get());
         }
     }
 }

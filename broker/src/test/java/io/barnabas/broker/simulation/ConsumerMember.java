@@ -8,6 +8,9 @@ import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
 
 /** A member of a consumer group (KIP-848). */
 final class ConsumerMember extends GroupMember {
+    /** So long that only the session ends a membership. */
+    private static final int REBALANCE_TIMEOUT_MS = 120_000;
+
     private Uuid assignedTopicId = Uuid.ZERO;
 
     ConsumerMember(SimulatedCluster cluster, String name, GroupHistory group, String topic, int commits) {
@@ -18,14 +21,14 @@ final class ConsumerMember extends GroupMember {
     void beat(boolean leaves) {
         var owned = new ConsumerGroupHeartbeatRequest.TopicPartitions()
                 .topicId(assignedTopicId)
-                .partitions(List.copyOf(assigned));
+                .partitions(owned());
         var request = new ConsumerGroupHeartbeatRequest()
                 .groupId(group.groupId())
                 .memberId(memberId)
                 .memberEpoch(leaves ? -1 : epoch)
                 .rebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
                 .subscribedTopicNames(List.of(topic))
-                .topicPartitions(assigned.isEmpty() ? List.of() : List.of(owned));
+                .topicPartitions(owned().isEmpty() ? List.of() : List.of(owned));
         this.<ConsumerGroupHeartbeatResponse>ask(request, 1, ConsumerGroupHeartbeatResponse::errorCode, response -> {
             epoch = response.memberEpoch();
             if (response.assignment() != null) {

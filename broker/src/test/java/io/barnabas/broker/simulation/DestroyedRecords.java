@@ -22,8 +22,8 @@ import io.barnabas.protocol.metadata.NoOpRecord;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Decides which committed records may disappear: those of which a fault has destroyed the last copy, and those of a
- * partition with an unclean election that the operator has allowed. {@link CommittedRecords} demands all others. A copy
+ * Decides which committed records may disappear: those of which a fault has destroyed the last copy, and those that
+ * the winner of an unclean election lacks, if the operator has allowed it. {@link CommittedRecords} demands all others. A copy
  * is in the store, or on the disk of a replica, whether its node runs or not. Like a topic, a replica is deleted when
  * that is ordered, although its files last a little longer (decision 19 of raft-metadata). The order must not take the
  * last copy.
@@ -32,7 +32,7 @@ final class DestroyedRecords {
     private final SimulatedCluster cluster;
     private final Crashes crashes;
     private final List<Listener> listeners = new ArrayList<>();
-    private final Set<TopicIdPartition> unsettled = new HashSet<>();
+    private final List<ChangeListener> changeListeners = new ArrayList<>();
     private final Set<String> uncleanTopics = new HashSet<>();
     /** Topics whose own min.insync.replicas was 1, as a job sets it for internal topics with two replicas. */
     private final Set<Uuid> topicsWithOneCopy = new HashSet<>();
@@ -47,6 +47,11 @@ final class DestroyedRecords {
 
     private record Listener(Predicate<TopicIdPartition> partitions, LongConsumer lostFrom) {}
 
+    /** Sees each change of a partition in the committed metadata. */
+    interface ChangeListener {
+        void changed(MetadataImage image, TopicIdPartition id, PartitionImage was, PartitionImage now);
+    }
+
     private record Replica(TopicIdPartition partition, int nodeId) {}
 
     DestroyedRecords(SimulatedCluster cluster, Crashes crashes) {
@@ -57,14 +62,10 @@ final class DestroyedRecords {
     /** Calls back with the first offset that one of these partitions loses. */
     void listen(Predicate<TopicIdPartition> partitions, LongConsumer lostFrom) {
         listeners.add(new Listener(partitions, lostFrom));
-        if (isUnsettled(partitions)) {
-            lostFrom.accept(0);
-        }
     }
 
-    /** Whether clients may still hear of lost records, because the replicas have not agreed on a log since. */
-    boolean isUnsettled(Predicate<TopicIdPartition> partitions) {
-        return unsettled.stream().anyMatch(partitions);
+    void onChange(ChangeListener listener) {
+        changeListeners.add(listener);
     }
 
     void allowUncleanElections(String topic) {
@@ -85,7 +86,10 @@ final class DestroyedRecords {
         if (!cluster.allowsLoss()) {
             acceptLosses(partitions);
         } else if (crashes.canDestroyAllCopies()) {
-            partitions.keySet().forEach(id -> announce(id, 0));
+            partitions.forEach((id, partition) -> {
+                cluster.losses().add(id, 0, 0, partition.leaderEpoch(), 0);
+                announce(id, 0);
+            });
         }
     }
 
@@ -141,7 +145,6 @@ final class DestroyedRecords {
     }
 
     private void announce(TopicIdPartition id, long offset) {
-        unsettled.add(id);
         listeners.stream()
                 .filter(listener -> listener.partitions.test(id))
                 .forEach(listener -> listener.lostFrom.accept(offset));
@@ -192,11 +195,13 @@ final class DestroyedRecords {
                         + now.replicas() + ", adding " + now.addingReplicas() + ", ISR " + now.isr() + ", ELR "
                         + now.elr());
         if (now.recovering()
+                && now.leader() >= 0
                 && now.leader() != was.leader()
                 && uncleanTopics.contains(id.topicPartition().topic())) {
-            cluster.committed().giveUp(id);
-            announce(id, 0);
+            forgetRemovals();
+            acceptUncleanElection(id, now);
         }
+        changeListeners.forEach(listener -> listener.changed(image, id, was, now));
         var removed = was.replicas().stream()
                 .filter(nodeId -> !now.replicas().contains(nodeId))
                 .toList();
@@ -210,6 +215,18 @@ final class DestroyedRecords {
                 .removeIf(replica ->
                         replica.partition.equals(id) && !now.removingReplicas().contains(replica.nodeId));
         now.removingReplicas().forEach(nodeId -> removingSince.putIfAbsent(new Replica(id, nodeId), image.index()));
+    }
+
+    /** The last leader may go on for a while, so this counts as a loss even if the new one has all records so far. */
+    private void acceptUncleanElection(TopicIdPartition id, PartitionImage now) {
+        try (var disk = new DiskContents(cluster, cluster.machine(now.leader()))) {
+            long end = removedAt.containsKey(new Replica(id, now.leader()))
+                    ? 0
+                    : disk.end(id, cluster.committed().of(id));
+            cluster.events().log(id + " has an unclean election, which keeps the records up to " + end);
+            cluster.committed().destroyed(id, end, endInStore(id), now.leaderEpoch() - 1);
+            announce(id, Math.max(end, endInStore(id)));
+        }
     }
 
     /** The remaining replicas must have all records, unless a fault has hit them while the removal was under way. */
@@ -239,11 +256,7 @@ final class DestroyedRecords {
     /** Called at intervals. */
     void review() {
         forgetRemovals();
-        if (!unsettled.isEmpty()) {
-            var partitions = partitions(image);
-            unsettled.removeIf(id ->
-                    !cluster.committed().isGivenUp(id) && partitions.containsKey(id) && isWhole(partitions.get(id)));
-        }
+        cluster.losses().settle(this::isWhole);
     }
 
     /** Once a node has heard of the removal, any log that it has is a new replica. */
@@ -256,7 +269,12 @@ final class DestroyedRecords {
         });
     }
 
-    private boolean isWhole(PartitionImage partition) {
+    private boolean isWhole(TopicIdPartition id) {
+        var topic = image.topics().byId(id.topicId());
+        if (topic == null) {
+            return true;
+        }
+        var partition = topic.partition(id.topicPartition().partition());
         return partition.isr().containsAll(partition.replicas())
                 && partition.replicas().stream()
                         .allMatch(nodeId -> cluster.machine(nodeId).node().isServing());

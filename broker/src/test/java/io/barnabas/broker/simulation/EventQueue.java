@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.Random;
@@ -19,11 +22,14 @@ final class EventQueue implements Clock {
     private final int keptLines;
     private final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final ArrayDeque<String> lines = new ArrayDeque<>();
+    private final ArrayDeque<Line> lines = new ArrayDeque<>();
     private long nowNs;
     private long added;
+    private long ran;
     private long fingerprint;
     private volatile AssertionError intrusion;
+
+    private record Line(long timeNs, String text) {}
 
     EventQueue(long seed) {
         this(seed, KEPT_LINES);
@@ -83,6 +89,15 @@ final class EventQueue implements Clock {
         return from + (long) (random.nextDouble() * (to - from + 1));
     }
 
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** How many events have run. */
+    long count() {
+        return ran;
+    }
+
     Event afterNs(long delayNs, Runnable action) {
         checkThread();
         var event = new Event(nowNs + Math.max(0, delayNs), ++added, action);
@@ -110,6 +125,7 @@ final class EventQueue implements Clock {
         next.action = null;
         if (action != null) {
             fingerprint = 31 * fingerprint + nowNs;
+            ran++;
             action.run();
         }
         return true;
@@ -121,12 +137,14 @@ final class EventQueue implements Clock {
         if (lines.size() == keptLines) {
             lines.poll();
         }
-        lines.add(String.format("%11.6f s  %s", nowNs / 1e9, line));
+        lines.add(new Line(nowNs, line));
     }
 
     /** The last lines of the history. */
     String history() {
-        return String.join("\n", lines);
+        return lines.stream()
+                .map(line -> String.format("%11.6f s  %s", line.timeNs / 1e9, line.text))
+                .collect(Collectors.joining("\n"));
     }
 
     /** A hash of all events and lines of this run. Two different runs almost certainly have different hashes. */
@@ -136,7 +154,11 @@ final class EventQueue implements Clock {
 
     @Override
     public long nowMs() {
-        return START_MS + TimeUnit.NANOSECONDS.toMillis(nowNs);
+        return msAt(nowNs);
+    }
+
+    long msAt(long timeNs) {
+        return START_MS + TimeUnit.NANOSECONDS.toMillis(timeNs);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.TreeSet;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,32 +10,55 @@ import java.util.function.Supplier;
 /** The faults and restarts of one run of {@link EverythingSimulation}. None asks whether the cluster can bear it. */
 final class EverythingFaults {
     private static final long SHORT_MS = 3_000;
-    /** Long enough for a repair, and for tombstones to expire after it. */
-    private static final long LONG_MS = 25_000;
+    /** How long the faults of {@link SimulatedCluster} and {@link NetworkFaults} last at most. */
+    private static final long MAX_OWN_MS = 8_000;
 
+    private static final long MAX_BURST_MS = 30;
+    private static final long MAX_ALONE_MS = 200;
     private static final long DISK_BYTES = 1L << 40;
 
     private final SimulatedCluster cluster;
     private final EventQueue events;
     private final Recipe recipe;
     private final EverythingOperator operator;
+    private final Runnable burst;
+    /** Long enough for a repair, and for tombstones to expire after it. */
+    private final long longMs;
 
-    EverythingFaults(SimulatedCluster cluster, Recipe recipe, EverythingOperator operator) {
+    private long lastEndMs;
+
+    /** Runs the burst just before each fault, so that it finds clients at work. */
+    EverythingFaults(SimulatedCluster cluster, Recipe recipe, EverythingOperator operator, Runnable burst) {
         this.cluster = cluster;
         this.events = cluster.events();
         this.recipe = recipe;
         this.operator = operator;
+        this.burst = burst;
+        this.longMs = recipe.busyMs() * 2 / 3;
     }
 
     void plan() {
-        recipe.plan(Ingredient.RESTARTS, 3, this::restart);
+        recipe.plan(Ingredient.RESTARTS, 2 * recipe.intensity(), () -> afterBurst(() -> restart(victim())));
+        plan(Ingredient.CRASHES, 3, () -> {
+            var machine = victim();
+            if (events.chance(0.4)) {
+                withRecordsOfItsOwn(machine, () -> hit(machine, killOrPowerLoss()));
+            } else {
+                hit(machine, killOrPowerLoss());
+            }
+        });
+        plan(Ingredient.ISOLATION, 2, () -> isolate(victim()));
+        plan(Ingredient.SLOW_LINKS, 3, this::slowLink);
+        plan(Ingredient.WRONG_CLOCKS, 3, () -> cluster.network()
+                .clocks()
+                .setWrong(cluster.any().nodeId()));
         plan(
                 Ingredient.POWER_CUTS,
-                2,
+                1,
                 () -> hitSome(() -> recipe.has(Ingredient.LOST_DISKS) && events.chance(0.25)
                         ? lostDisk()
-                        : oneOf(List.of(Crash.POWER_LOSS, Crash.POWER_LOSS, Crash.KILL))));
-        plan(Ingredient.LOST_DISKS, 2, () -> {
+                        : events.oneOf(List.of(Crash.POWER_LOSS, Crash.POWER_LOSS, Crash.KILL))));
+        plan(Ingredient.LOST_DISKS, 1, () -> {
             if (events.chance(0.2)) {
                 hitSome(this::lostDisk);
             } else {
@@ -41,9 +66,9 @@ final class EverythingFaults {
             }
         });
         recipe.plan(Ingredient.LOST_NODES, 2, this::scrap);
-        plan(Ingredient.FULL_DISKS, 3, () -> oneOf(List.<Runnable>of(cluster::fillDisk, this::crowdDisk))
+        plan(Ingredient.FULL_DISKS, 2, () -> events.oneOf(List.<Runnable>of(cluster::fillDisk, this::crowdDisk))
                 .run());
-        plan(Ingredient.BAD_DISKS, 3, () -> oneOf(List.<Runnable>of(cluster::failDisk, cluster::slowDisk))
+        plan(Ingredient.BAD_DISKS, 2, () -> events.oneOf(List.<Runnable>of(cluster::failDisk, cluster::slowDisk))
                 .run());
         var network = cluster.networkFaults();
         List<Runnable> ofNetwork = List.of(
@@ -51,35 +76,151 @@ final class EverythingFaults {
                 cluster::cutNetwork,
                 cluster::cutConnection,
                 cluster::pause,
+                () -> delayMetadata(victim()),
                 cluster.quorum()::moveLead,
                 () -> cluster.quorum().failures(0.1),
                 network::restartProxy,
                 network::changeAddress,
                 network::swapAddresses,
                 network::fillConnectionLimit);
-        plan(Ingredient.BAD_NETWORK, 8, () -> oneOf(ofNetwork).run());
+        plan(Ingredient.BAD_NETWORK, 5, () -> events.oneOf(ofNetwork).run());
         if (recipe.has(Ingredient.TIERING)) {
             plan(Ingredient.STORE_OUTAGES, 2, this::disturbStore);
         }
     }
 
     private void plan(Ingredient fault, int maxTimes, Runnable action) {
-        recipe.plan(fault, maxTimes, () -> {
+        recipe.plan(fault, maxTimes * recipe.intensity(), () -> {
             recipe.arose(fault);
-            action.run();
+            afterBurst(action);
+            if (fault == Ingredient.BAD_NETWORK || fault == Ingredient.BAD_DISKS || fault == Ingredient.FULL_DISKS) {
+                lastEndMs = events.nowMs() + MAX_BURST_MS + MAX_OWN_MS;
+            }
         });
+    }
+
+    private void afterBurst(Runnable fault) {
+        burst.run();
+        recipe.later(events.between(0, MAX_BURST_MS), fault);
+    }
+
+    /** Lets a node take records that some of its followers do not get, and then brings a fault. */
+    void withRecordsOfItsOwn(SimulatedMachine machine, Runnable fault) {
+        long ms = events.between(20, MAX_ALONE_MS);
+        for (int other = 1; other <= cluster.size(); other++) {
+            if (other != machine.nodeId() && events.chance(0.7)) {
+                int follower = other;
+                events.log("network: " + machine + " does not reach node " + follower + " for " + ms + " ms");
+                // The metadata that makes it the leader is on its way for a moment.
+                recipe.later(events.between(0, 8), () -> cut(machine.nodeId(), follower, ms + MAX_BURST_MS));
+            }
+        }
+        burst.run();
+        recipe.later(ms, fault);
+    }
+
+    /** Any fault that an ambush may bring to one node. */
+    void strike(SimulatedMachine machine) {
+        events.oneOf(List.<Runnable>of(
+                        () -> crash(machine),
+                        () -> crash(machine),
+                        () -> crash(machine),
+                        () -> isolate(machine),
+                        () -> isolate(machine),
+                        () -> pause(machine),
+                        () -> delayMetadata(machine),
+                        () -> failDiskIfWanted(machine),
+                        () -> restart(machine)))
+                .run();
+        burst.run();
+    }
+
+    void crash(SimulatedMachine machine) {
+        hit(machine, recipe.has(Ingredient.LOST_DISKS) && events.chance(0.1) ? lostDisk() : killOrPowerLoss());
+        if (recipe.has(Ingredient.POWER_CUTS) && events.chance(0.1)) {
+            cluster.machines().forEach(other -> hit(other, Crash.POWER_LOSS));
+        }
+    }
+
+    private void failDiskIfWanted(SimulatedMachine machine) {
+        if (recipe.has(Ingredient.BAD_DISKS)) {
+            cluster.failDiskForAWhile(machine);
+            lastEndMs = events.nowMs() + MAX_OWN_MS;
+        } else {
+            crash(machine);
+        }
+    }
+
+    private Crash killOrPowerLoss() {
+        return events.chance(0.5) ? Crash.KILL : Crash.POWER_LOSS;
+    }
+
+    /** Leaders have more to lose than followers. */
+    private SimulatedMachine victim() {
+        int leader = events.oneOf(List.copyOf(
+                        DestroyedRecords.partitions(cluster.newestImage()).values()))
+                .leader();
+        return leader >= 0 && events.chance(0.4) ? cluster.machine(leader) : cluster.any();
+    }
+
+    private void pause(SimulatedMachine machine) {
+        if (machine.isUp() && !machine.node().process().isPaused()) {
+            machine.pause(2 * SHORT_MS);
+            recipe.later(2 * SHORT_MS, () -> {});
+        }
+    }
+
+    private void delayMetadata(SimulatedMachine machine) {
+        long ms = events.between(0, 2 * SHORT_MS);
+        events.log(machine + ": gets no metadata for " + ms + " ms");
+        cluster.quorum().holdBack(machine.nodeId(), ms);
+        recipe.later(ms, () -> {});
+    }
+
+    /** Cuts off one node, or two of five. */
+    private void isolate(SimulatedMachine machine) {
+        var minority = new TreeSet<>(List.of(machine.nodeId()));
+        if (cluster.size() > 4 && events.chance(0.5)) {
+            minority.add((int) events.between(BrokerFates.VOTERS + 1, cluster.size()));
+        }
+        long ms = events.between(0, events.chance(0.8) ? 2 * SHORT_MS : longMs);
+        events.log("network: the nodes " + minority + " are cut off for " + ms + " ms");
+        for (int inside : minority) {
+            for (int outside = 1; outside <= cluster.size(); outside++) {
+                if (!minority.contains(outside)) {
+                    cut(inside, outside, ms);
+                }
+            }
+        }
+    }
+
+    private void cut(int one, int other, long ms) {
+        cluster.network().cut(one, other);
+        cluster.network().cut(other, one);
+        recipe.later(ms, () -> cluster.network().heal(one, other));
+    }
+
+    private void slowLink() {
+        int from = (int) events.between(SimulatedNetwork.OUTSIDE, cluster.size());
+        int to = (int) events.between(SimulatedNetwork.OUTSIDE, cluster.size());
+        long maxMs = events.oneOf(List.of(50, 300, 1_500));
+        events.log("network: the way from " + from + " to " + to + " takes up to " + maxMs + " ms");
+        cluster.network().slowDown(from, to, maxMs);
+        recipe.later(events.between(0, longMs), () -> cluster.network().slowDown(from, to, 0));
+    }
+
+    /** When the last fault will have ended by itself. */
+    long lastEndMs() {
+        return lastEndMs;
     }
 
     /** Ends the faults that do not end by themselves. */
     void end() {
         cluster.quorum().failures(0);
+        cluster.network().clocks().setAllRight();
         if (recipe.has(Ingredient.TIERING)) {
             cluster.network().store().faults().end();
         }
-    }
-
-    private <T> T oneOf(List<T> choices) {
-        return choices.get(events.random().nextInt(choices.size()));
     }
 
     private Crash lostDisk() {
@@ -90,25 +231,27 @@ final class EverythingFaults {
     private void hitSome(Supplier<Crash> crashes) {
         var machines = new ArrayList<>(cluster.machines());
         Collections.shuffle(machines, events.random());
-        long spreadMs = oneOf(List.of(0L, 0L, 20L, 5_000L));
+        long spreadMs = events.oneOf(List.of(0L, 0L, 20L, 5_000L));
         int count = events.chance(0.4) ? machines.size() : (int) events.between(1, machines.size());
         machines.subList(0, count)
                 .forEach(machine -> recipe.later(events.between(0, spreadMs), () -> hit(machine, crashes.get())));
     }
 
     private void hit(SimulatedMachine machine, Crash crash) {
+        if (machine.isScrapped()) {
+            return;
+        }
         boolean wasUp = machine.isUp();
         cluster.takeDown(machine, crash);
         if (wasUp) {
-            startLater(machine, events.chance(0.25) ? LONG_MS / 2 : SHORT_MS);
+            startLater(machine, events.chance(0.15) ? longMs / 2 : events.chance(0.3) ? MAX_ALONE_MS : SHORT_MS);
         }
     }
 
-    private void restart() {
-        var machine = cluster.any();
+    private void restart(SimulatedMachine machine) {
         if (machine.node().isServing() && !machine.isStopping()) {
             recipe.arose(Ingredient.RESTARTS);
-            machine.stop(() -> startLater(machine, events.chance(0.6) ? LONG_MS : SHORT_MS));
+            machine.stop(() -> startLater(machine, events.chance(0.35) ? longMs : SHORT_MS));
         }
     }
 
@@ -135,12 +278,12 @@ final class EverythingFaults {
         var machine = cluster.any();
         events.log(machine + ": the disk is 90 % full");
         machine.diskSpace(DISK_BYTES / 10, DISK_BYTES);
-        recipe.later(events.between(0, LONG_MS / 2), () -> machine.diskSpace(DISK_BYTES, DISK_BYTES));
+        recipe.later(events.between(0, longMs / 2), () -> machine.diskSpace(DISK_BYTES, DISK_BYTES));
     }
 
     private void disturbStore() {
         var faults = cluster.network().store().faults();
         faults.failSome(events.chance(0.5) ? 0.1 : 0);
-        faults.outage(events.chance(0.7) ? StoreFaults.ALL_NODES : cluster.any().nodeId(), events.between(0, LONG_MS));
+        faults.outage(events.chance(0.7) ? StoreFaults.ALL_NODES : cluster.any().nodeId(), events.between(0, longMs));
     }
 }

@@ -14,14 +14,14 @@ final class EverythingOperator {
     private final SimulatedCluster cluster;
     private final EventQueue events;
     private final Recipe recipe;
-    private final Consumer<SimulatedClient> begin;
+    private final Clients clients;
     private long seenIndex;
 
-    EverythingOperator(SimulatedCluster cluster, Recipe recipe, Consumer<SimulatedClient> begin) {
+    EverythingOperator(SimulatedCluster cluster, Recipe recipe, Clients clients) {
         this.cluster = cluster;
         this.events = cluster.events();
         this.recipe = recipe;
-        this.begin = begin;
+        this.clients = clients;
         cluster.alwaysCheck(this::noteMoves);
     }
 
@@ -29,29 +29,39 @@ final class EverythingOperator {
         recipe.plan(
                 Ingredient.JOBS,
                 1,
-                () -> begin.accept(new MoveJobOperator(cluster, (int) events.between(1, 3), this::anyTask)));
-        recipe.plan(Ingredient.REASSIGNMENTS, 4, () -> begin.accept(new Reassigner(cluster, anyTopic(), 2)));
-        recipe.plan(Ingredient.REASSIGNMENTS, 2, () -> begin.accept(new Elector(cluster, anyTopic(), 2)));
+                () -> clients.begin(new MoveJobOperator(cluster, (int) events.between(1, 3), this::anyTask)));
+        recipe.plan(Ingredient.REASSIGNMENTS, 4, () -> clients.begin(new Reassigner(cluster, anyTopic(), 2)));
+        recipe.plan(Ingredient.REASSIGNMENTS, 4, () -> clients.begin(new Elector(cluster, anyTopic(), 2)));
+        recipe.plan(
+                Ingredient.QUOTAS,
+                1,
+                () -> clients.begin(SingleRequest.limitClients(cluster, events.between(1_000, 4_000))));
         recipe.plan(Ingredient.CHANGED_CONFIGS, 1, () -> {
             recipe.arose(Ingredient.CHANGED_CONFIGS);
-            begin.accept(new ConfigChanger(cluster, EverythingLoad.EVENTS, 3));
+            clients.begin(new ConfigChanger(cluster, EverythingLoad.EVENTS, 3));
         });
         recipe.plan(
                 Ingredient.CHANGED_CONFIGS,
                 3,
                 () -> configure(anyTopic(), "min.insync.replicas", events.between(minInsyncReplicas, 3)));
-        if (events.chance(0.2)) {
-            recipe.plan(Ingredient.CHANGED_CONFIGS, 1, this::allowUncleanElections);
+        if (cluster.network().initialLevels().getOrDefault("eligible.leader.replicas.version", (short) 0) > 0) {
+            // This must be refused, because the controller would count on copies that the broker does not make.
+            recipe.plan(
+                    Ingredient.CHANGED_CONFIGS,
+                    1,
+                    () -> clients.begin(SingleRequest.configureBroker(cluster, cluster.any().nodeId(), "min.insync.replicas", "1")));
         }
+        recipe.plan(Ingredient.UNCLEAN_ELECTIONS, 1, this::allowUncleanElections);
     }
 
     private void allowUncleanElections() {
+        recipe.arose(Ingredient.UNCLEAN_ELECTIONS);
         cluster.destroyed().allowUncleanElections(EverythingLoad.EVENTS);
         configure(EverythingLoad.EVENTS, "unclean.leader.election.enable", true);
     }
 
     private void configure(String topic, String key, Object value) {
-        begin.accept(SingleRequest.configure(cluster, topic, key, value.toString()));
+        clients.begin(SingleRequest.configure(cluster, topic, key, value.toString()));
     }
 
     private String anyTopic() {
@@ -59,7 +69,7 @@ final class EverythingOperator {
                 .map(TopicImage::name)
                 .sorted()
                 .toList();
-        return names.get(events.random().nextInt(names.size()));
+        return events.oneOf(names);
     }
 
     private MoveTask anyTask() {
@@ -82,7 +92,7 @@ final class EverythingOperator {
                 }
                 recipe.later(
                         downMs + events.between(-2_000, 500),
-                        () -> begin.accept(
+                        () -> clients.begin(
                                 SingleRequest.reassign(cluster, id.topicPartition(), partition.targetReplicas())));
             }
         });
@@ -98,12 +108,11 @@ final class EverythingOperator {
                         !cordoned.contains(other) || partition.replicas().contains(other))
                 .limit(partition.targetReplicas().size())
                 .toList();
-        begin.accept(SingleRequest.reassign(cluster, id.topicPartition(), replicas));
+        clients.begin(SingleRequest.reassign(cluster, id.topicPartition(), replicas));
     }
 
     /** Moves the replicas of a destroyed node that no repair will move. Called at intervals after the faults. */
     void replaceLostNodes() {
-
         var image = cluster.newestImage();
         DestroyedRecords.partitions(image).forEach((id, partition) -> {
             boolean isOwnMove =
@@ -131,7 +140,8 @@ final class EverythingOperator {
                 recipe.arose(
                         image.moves().of(id.topicId(), partition.partition()) == null
                                 ? Ingredient.REASSIGNMENTS
-                                : byMover);
+                                : byMover,
+                        id);
             }
         });
     }

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.logging.LogRecord;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,132 +21,183 @@ import io.barnabas.protocol.TopicIdPartition;
 /** One seed of {@link EverythingSimulation}: its cluster, the busy time, the healing and the audit. */
 final class EverythingRun {
     private static final long OPERATOR_MS = 5_000;
+    private static final long MAX_EVENTS_IN_A_SECOND = 30_000;
 
     private final SimulatedTime time;
     private final EventQueue events;
     private final Recipe recipe;
-    private final int minInsyncReplicas;
+    private final EverythingSettings settings;
     private final SimulatedCluster cluster;
-    private final List<SimulatedClient> clients = new ArrayList<>();
+    private final MetadataPromises promises;
+    private final Clients clients = new Clients();
+    private long faultsEndMs;
+    private long countedEvents;
+    private long countedMs;
 
     EverythingRun(SimulatedTime time, Recipe recipe) {
         this.time = time;
         this.events = time.events();
         this.recipe = recipe;
-        this.minInsyncReplicas = events.chance(0.75) ? 2 : 1;
+        this.settings = new EverythingSettings(events, recipe);
         var network = new SimulatedNetwork(events);
-        network.formatWith(featureLevels());
+        network.formatWith(settings.featureLevels());
+        network.clocks().allowSkew(settings.maxSkewMs);
         if (recipe.has(Ingredient.TIERING)) {
             network.reach(new SimulatedStore(events));
         }
-        var settings = recipe.has(Ingredient.SCHEMAS) ? RegistryLoad.enable(network, settings()) : settings();
-        events.log("min.insync.replicas is " + minInsyncReplicas + ", and the levels are " + network.initialLevels());
+        var configs =
+                recipe.has(Ingredient.SCHEMAS) ? RegistryLoad.enable(network, settings.configs()) : settings.configs();
+        events.log("min.insync.replicas is " + settings.minInsyncReplicas + ", the levels are "
+                + network.initialLevels() + ", and the configs " + new TreeMap<>(configs));
         IntFunction<Map<String, String>> files = recipe.has(Ingredient.BACKUPS)
-                ? TieringRun.withHastyNode(events, BrokerFates.VOTERS, settings)
-                : nodeId -> settings;
+                ? TieringRun.withHastyNode(events, BrokerFates.VOTERS, configs)
+                : nodeId -> configs;
         cluster = new SimulatedCluster(
-                network, BrokerFates.VOTERS, recipe.has(Ingredient.FSYNC), minInsyncReplicas, files);
-        Stream.of(Ingredient.FSYNC, Ingredient.SEVERAL_DIRECTORIES, Ingredient.OLD_FEATURE_LEVELS)
+                network,
+                BrokerFates.VOTERS,
+                recipe.has(Ingredient.FSYNC),
+                settings.minInsyncReplicas,
+                nodeId -> withRack(nodeId, files.apply(nodeId)));
+        promises = new MetadataPromises(cluster);
+        cluster.alwaysCheck(this::checkPace);
+        time.failures().allowOnly(this::isExplained);
+        Stream.of(Ingredient.FSYNC, Ingredient.SEVERAL_DIRECTORIES, Ingredient.OLD_FEATURE_LEVELS, Ingredient.EXPIRY)
                 .forEach(recipe::arose);
         time.drive(cluster);
     }
 
-    /** Old levels are those of a cluster that was adopted from Kafka 3.9, and has raised only what it needs. */
-    private Map<String, Short> featureLevels() {
-        boolean isOld = recipe.has(Ingredient.OLD_FEATURE_LEVELS);
-        var levels = new TreeMap<>((isOld ? Release.named("3.9").orElseThrow() : Release.latest()).levels());
-        Map.of(
-                        Ingredient.CONSUMER_GROUPS,
-                        "group.version",
-                        Ingredient.SHARE_GROUPS,
-                        "share.version",
-                        Ingredient.STREAMS_GROUPS,
-                        "streams.version")
-                .forEach((groups, feature) -> {
-                    if (recipe.has(groups)) {
-                        levels.putIfAbsent(feature, (short) 1);
-                    }
-                });
-        if (!isOld || recipe.has(Ingredient.TIERING) || recipe.has(Ingredient.JOBS) || events.chance(0.5)) {
-            levels.put(BarnabasVersion.FEATURE, BarnabasVersion.LATEST);
-        }
-        return levels;
-    }
-
-    private Map<String, String> settings() {
-        var all = new HashMap<String, String>();
-        if (recipe.has(Ingredient.TIERING)) {
-            all.putAll(TieringRun.storeSettings(events, events.chance(0.5)));
-        }
-        if (recipe.has(Ingredient.BACKUPS)) {
-            all.putAll(BackupDrill.settings(events));
-        }
-        if (recipe.has(Ingredient.SEVERAL_DIRECTORIES)) {
-            all.put("log.dirs", SimulatedNode.LOG_DIR + ",/more");
-        }
-        all.put("test.faults.enable", Boolean.toString(recipe.has(Ingredient.FAULT_RULES)));
-        all.put("auto.balance.enable", Boolean.toString(recipe.has(Ingredient.REPAIRS)));
-        all.put("auto.balance.interval.ms", "1000");
-        all.put("auto.balance.absent.ms", "3000");
-        all.put("auto.balance.stable.ms", "1000");
-        all.put("auto.balance.pause.ms", "4000");
-        all.put("auto.balance.max.moves", Long.toString(events.between(1, 6)));
-        all.put("group.initial.rebalance.delay.ms", "200");
-        all.put("group.streams.initial.rebalance.delay.ms", "200");
-        // Fewer partitions and idle fetches leave time for more seeds.
-        all.put("offsets.topic.num.partitions", "1");
-        all.put("transaction.state.log.num.partitions", "1");
-        all.put("share.coordinator.state.topic.num.partitions", "1");
-        all.put("num.replica.fetchers", "1");
-        all.put("replica.fetch.wait.max.ms", "1500");
-        if (events.chance(0.5)) {
-            // A copy then takes several fetches, so that a fault can meet it halfway.
-            all.put("replica.fetch.max.bytes", "1024");
+    private Map<String, String> withRack(int nodeId, Map<String, String> file) {
+        var all = new HashMap<>(file);
+        if (settings.prefersRacks) {
+            all.put("broker.rack", EverythingSettings.rackOf(nodeId));
         }
         return all;
+    }
+
+    /** A node that has halted in the middle of a task is dead, whatever the rest of that task logs. */
+    private boolean isExplained(LogRecord error) {
+        return cluster.machines().stream()
+                .map(SimulatedMachine::node)
+                .filter(node -> node.process().isRunning())
+                .anyMatch(node -> node.process().isHalted() || (error.getThrown() == null && node.hasFailingDisk()));
+    }
+
+    private void checkPace() {
+        if (events.count() - countedEvents > MAX_EVENTS_IN_A_SECOND) {
+            assertTrue(events.nowMs() - countedMs > 1_000, "The cluster is in a busy loop");
+            countedEvents = events.count();
+            countedMs = events.nowMs();
+        }
+    }
+
+    Losses losses() {
+        return cluster.losses();
     }
 
     void run() {
         boolean needsSpare =
                 recipe.has(Ingredient.REPAIRS) || recipe.has(Ingredient.JOBS) || recipe.has(Ingredient.LOST_NODES);
-        for (int spare = (needsSpare ? 1 : 0) + (events.chance(0.2) ? 1 : 0); spare > 0; spare--) {
+        for (int spare = (needsSpare ? 1 : 0) + (events.chance(0.15) ? 1 : 0); spare > 0; spare--) {
             cluster.join();
         }
         await("all nodes serve", this::areAllServing);
-        var load = new EverythingLoad(cluster, recipe, this::begin);
+        var access = new AccessLoad(cluster, recipe, clients);
+        if (recipe.has(Ingredient.ACLS)) {
+            access.admitApplications(time);
+        }
+        var load = new EverythingLoad(cluster, recipe, settings, clients);
         load.createTopics();
         Optional<BackupDrill> backups = recipe.has(Ingredient.BACKUPS)
-                ? Optional.of(new BackupDrill(time, cluster, recipe, minInsyncReplicas))
+                ? Optional.of(new BackupDrill(time, cluster, recipe, settings.minInsyncReplicas))
                 : Optional.empty();
-        backups.ifPresent(drill -> drill.createTopics(this::begin));
-        await("the topics exist", this::areClientsDone);
+        backups.ifPresent(drill -> drill.createTopics(clients::begin));
+        await("the topics exist", clients::areDone);
 
-        var operator = new EverythingOperator(cluster, recipe, this::begin);
-        var faults = new EverythingFaults(cluster, recipe, operator);
+        var operator = new EverythingOperator(cluster, recipe, clients);
         Optional<RegistryLoad> schemas = recipe.has(Ingredient.SCHEMAS)
                 ? Optional.of(new RegistryLoad(time, cluster, recipe))
                 : Optional.empty();
         load.start();
-        schemas.ifPresent(registry -> registry.start(this::begin));
+        access.start(load.targets().get(0));
+        schemas.ifPresent(registry -> registry.start(clients::begin));
         backups.ifPresent(BackupDrill::start);
-        operator.plan(minInsyncReplicas);
-        faults.plan();
-        recipe.plan(Ingredient.FAULT_RULES, 8, () -> PassingFaultRule.add(cluster, recipe));
-        time.pass(Recipe.BUSY_MS);
-        await("all nodes are back", () -> recipe.isOver() && areAllServing());
-        faults.end();
+        operator.plan(settings.minInsyncReplicas);
+        disturb(new EverythingFaults(cluster, recipe, operator, load::hurry));
 
         lookAfter(operator);
         schemas.ifPresent(RegistryLoad::finish);
-        await("the clients are done", this::areClientsDone);
+        await("the clients are done", clients::areDone);
+        if (recipe.has(Ingredient.QUOTAS)) {
+            clients.begin(SingleRequest.limitClients(cluster, 0));
+        }
+        load.endTransactions();
+        await("the transactions have ended", clients::areDone);
         backups.ifPresent(BackupDrill::finish);
-        await("the cluster has healed", this::hasHealed);
+        awaitHealth();
+        if (recipe.has(Ingredient.LONE_FAULTS) && cluster.living().size() == cluster.size()) {
+            loseOneNodeAtATime(load.targets());
+        }
+        if (events.chance(0.5) && cluster.living().size() == cluster.size()) {
+            restartAll();
+            load.endTransactions();
+            awaitHealth();
+        }
         await("all records are uploaded", load::isUploaded);
         load.beginAudit();
-        await("the audit has ended", this::areClientsDone);
-        load.endAudit();
+        await("the audit has ended", clients::areDone);
+        load.endAudit(time);
+        access.audit();
         schemas.ifPresent(RegistryLoad::audit);
-        backups.ifPresent(drill -> drill.restoreIntoNewCluster(schemas));
+        if (backups.isPresent()) {
+            backups.orElseThrow().restoreIntoNewCluster(schemas);
+        } else if (recipe.has(Ingredient.EXPIRY)) {
+            load.expireState(time);
+        }
+    }
+
+    private void disturb(EverythingFaults faults) {
+        var ambushes = new Ambushes(cluster, recipe, faults);
+        var late = new LateRequests(events, recipe);
+        cluster.network().showWorkTo(ambushes.and(late));
+        faults.plan();
+        ambushes.plan();
+        late.plan();
+        recipe.plan(Ingredient.FAULT_RULES, 8, () -> PassingFaultRule.add(cluster, recipe));
+        time.pass(recipe.busyMs());
+        await("all nodes are back", () -> recipe.isOver() && areAllServing());
+        faults.end();
+        faultsEndMs = Math.max(events.nowMs(), faults.lastEndMs());
+    }
+
+    private void loseOneNodeAtATime(List<Target> targets) {
+        var probes = new ProgressProbes(cluster, clients, targets, !recipe.has(Ingredient.JOBS));
+        var faults = new LoneFaults(time, cluster, settings, promises, probes);
+        // Some faults end by themselves, and what they have begun, such as the end of a session, may come after that.
+        time.pass(Math.max(0, faultsEndMs + settings.sessionMs - events.nowMs()));
+        awaitHealth();
+        for (long i = recipe.has(Ingredient.BACKUPS) ? 1 : events.between(1, 3); i > 0; i--) {
+            faults.run(this::awaitHealth);
+        }
+        recipe.arose(Ingredient.LONE_FAULTS);
+    }
+
+    /** Makes the audit read what the nodes recover from their disks, and not what they have kept in memory. */
+    private void restartAll() {
+        var machines = cluster.machines();
+        switch (events.random().nextInt(3)) {
+            case 0 -> machines.forEach(machine -> cluster.takeDown(machine, Crash.KILL));
+            case 1 -> machines.forEach(machine -> cluster.takeDown(machine, Crash.POWER_LOSS));
+            default -> {
+                machines.forEach(machine -> machine.stop(() -> cluster.takeDown(machine, Crash.POWER_LOSS)));
+                await("all nodes have stopped", () -> machines.stream().noneMatch(SimulatedMachine::isUp));
+            }
+        }
+        machines.forEach(SimulatedMachine::start);
+        awaitHealth();
+    }
+
+    private void awaitHealth() {
+        await("the cluster has healed", () -> clients.areDone() && hasHealed());
     }
 
     private void lookAfter(EverythingOperator operator) {
@@ -151,16 +205,6 @@ final class EverythingRun {
             operator.replaceLostNodes();
             lookAfter(operator);
         });
-    }
-
-    private void begin(SimulatedClient client) {
-        clients.add(client);
-        client.stepWithin(100);
-    }
-
-    private boolean areClientsDone() {
-        clients.removeIf(SimulatedClient::isDone);
-        return clients.isEmpty();
     }
 
     private boolean areAllServing() {
@@ -171,11 +215,18 @@ final class EverythingRun {
 
     private boolean hasHealed() {
         return areAllServing()
+                && cluster.living().stream().allMatch(id -> !isAbsent(id))
                 && ailing().isEmpty()
                 && !cluster.newestImage().moves().isBusy()
                 && cluster.newestImage().tiers().all().noneMatch(each -> each.getValue()
                         .isRestoring())
                 && cluster.isCommitted();
+    }
+
+    /** A job may have unregistered the broker. */
+    private boolean isAbsent(int nodeId) {
+        var broker = cluster.newestImage().cluster().broker(nodeId);
+        return broker != null && !broker.isActive();
     }
 
     private Map<TopicIdPartition, PartitionImage> ailing() {

@@ -1,5 +1,9 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.harness.TestSize;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -20,129 +24,125 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * Runs clusters in which each seed turns on a random subset of all {@link Ingredient}s. An acknowledged record may
- * disappear only if no disk and no object has it any more ({@link DestroyedRecords}), deleted keys stay deleted, and the
- * cluster heals when the faults end. Backups keep their promises ({@link BackupPromises}), and so does the schema
- * registry ({@link RegistryLedger}).
+ * disappear only if no disk and no object has it any more ({@link DestroyedRecords}), and such a loss excuses only the work
+ * that it has touched ({@link Losses}). The cluster heals when the faults end. {@code bin/bugs} measures which bugs it finds.
  */
 @Tag("suite-simulations")
 class EverythingSimulation {
-    private static final int FEW = 20;
+    private static final int FEW = 40;
     /** Each change of the broker gives a seed another run, so a rare pair may need some more seeds. */
-    private static final int MAX_EXTRA = 100;
+    private static final int MAX_EXTRA = 30;
+
+    private static final int CANDIDATES_FOR_AN_EXTRA = 400;
 
     private final IngredientPairs pairs = new IngredientPairs();
-    private final Map<Long, AssertionError> failed = new ConcurrentSkipListMap<>();
+    private final Map<Moment, Integer> ambushed = new ConcurrentSkipListMap<>();
 
+    /** Stops at the first seed that fails. */
     @Test
     void nothingIsLostWhileADiskHasIt() {
-        var seeds = SeedRange.of(1, FEW);
-        Seeds.run(seeds, this::tryOut);
-        conclude(seeds.end());
+        var seeds = SeedRange.of(1, TestSize.of(FEW, 8));
+        Seeds.run(seeds, this::run);
+        if (!TestSize.isSmall() && Integer.getInteger("seeds") == null) {
+            checkVariety(seeds.end());
+        }
     }
 
-    /** Runs for {@code -Dminutes}, from a new seed or from {@code -Dfrom}. */
+    /** Runs for {@code -Dminutes}, from a new seed or from {@code -Dfrom}. It goes on after a failure. */
     @Test
     @Tag("long")
     void nothingIsLostWithNewSeeds() {
         var seeds = SeedRange.of(NewSeeds.first(), Integer.MAX_VALUE);
+        var failed = new ConcurrentSkipListMap<Long, AssertionError>();
         System.out.println("The first seed is " + seeds.first());
-        Seeds.run(seeds, NewSeeds.startBudget(), this::tryOut);
-        conclude(seeds.end());
-    }
-
-    /**
-     * The first three brought deleted keys back, and the last lost a batch in the middle of a compacted log. In the
-     * others, reassignments and jobs meet a crash.
-     */
-    @Test
-    void seedsThatOnceFailedPass() {
-        LongStream.of(34, 39, 56, 1178, 1229, 2086, 1_798_685_894_352L, 1_798_685_894_500L, 3058)
-                .forEach(seed -> run(
-                        seed,
-                        Set.of(
-                                Ingredient.BACKUPS,
-                                Ingredient.RESTORES,
-                                Ingredient.DAMAGED_OBJECTS,
-                                Ingredient.FAULT_RULES,
-                                Ingredient.SCHEMAS)));
-    }
-
-    /** An elected leader needed objects that the store had lost. In the last, an operator replaced a repair. */
-    @Test
-    void seedsWithBackupsThatOnceFailedPass() {
-        LongStream.of(1, 6, 63, 1_798_698_596_163L, 72)
-                .forEach(seed -> run(seed, Set.of(Ingredient.SCHEMAS, Ingredient.FAULT_RULES)));
+        Seeds.run(seeds, NewSeeds.startBudget(), seed -> {
+            try {
+                runIfWanted(seed);
+            } catch (AssertionError e) {
+                failed.put(seed, e);
+                System.out.println("Seed " + seed + " failed: " + e.getCause());
+            }
+        });
+        if (!failed.isEmpty()) {
+            var first = failed.firstEntry().getValue();
+            throw new AssertionError(first.getMessage() + "\nAll that failed: " + failed.keySet(), first.getCause());
+        }
+        if (Integer.getInteger("seeds") == null) {
+            checkVariety(seeds.end());
+        }
     }
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        SeedRange.of(1, 2).stream().forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
+        SeedRange.of(1, TestSize.of(6, 2)).stream().forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
     }
 
-    private void conclude(long nextSeed) {
-        boolean needsPairs = Long.getLong("seed") == null && System.getProperty("ingredients") == null;
-        for (int i = 0;
-                needsPairs
-                        && i < MAX_EXTRA
-                        && failed.isEmpty()
-                        && !pairs.neverMet().isEmpty();
-                i++) {
-            tryOut(nextSeed + i);
+    /** Adds the seeds that promise most, until each pair of ingredients has met and each moment has had its fault. */
+    private void checkVariety(long firstSeed) {
+        if (Stream.of("seed", "ingredients", "with").anyMatch(name -> System.getProperty(name) != null)) {
+            return;
         }
-        System.out.println(pairs);
-        if (!failed.isEmpty()) {
-            throw new AssertionError(
-                    "These seeds failed: " + failed.keySet(),
-                    failed.values().iterator().next());
+        for (int i = 0; i < MAX_EXTRA && !(pairs.missing().isEmpty() && neverAmbushed().isEmpty()); i++) {
+            var missing = pairs.missing();
+            long first = firstSeed + (long) i * CANDIDATES_FOR_AN_EXTRA;
+            run(LongStream.range(first, first + CANDIDATES_FOR_AN_EXTRA)
+                    .boxed()
+                    .max(Comparator.comparingLong(seed -> promise(recipeOf(seed), missing)))
+                    .orElseThrow());
         }
-        if (needsPairs) {
-            assertEquals(List.of(), pairs.neverMet(), "Pairs that never met");
-        }
+        System.out.println(pairs + "\nRuns with a fault at each moment: " + ambushed);
+        assertEquals(List.of(), pairs.missing(), "Pairs that never met");
+        assertEquals(List.of(), neverAmbushed(), "Moments that no fault has hit");
+    }
+
+    private long promise(Recipe recipe, List<List<Ingredient>> missing) {
+        long moments = neverAmbushed().stream()
+                .filter(moment -> recipe.has(Ingredient.AMBUSHES) && moment.canArise(recipe))
+                .count();
+        return missing.stream().filter(recipe.chosen()::containsAll).count() + moments * recipe.intensity();
+    }
+
+    private List<Moment> neverAmbushed() {
+        return Stream.of(Moment.values())
+                .filter(moment -> !ambushed.containsKey(moment))
+                .toList();
+    }
+
+    private static Recipe recipeOf(long seed) {
+        return new Recipe(new EventQueue(seed), Focus.ofSeed(seed));
     }
 
     /** With {@code -Dwith=BACKUPS}, for example, only the seeds with that ingredient run. */
-    private void tryOut(long seed) {
+    private void runIfWanted(long seed) {
         var wanted = System.getProperty("with");
-        if (wanted != null && !new Recipe(new EventQueue(seed), Set.of()).has(Ingredient.valueOf(wanted))) {
-            return;
-        }
-        try {
+        if (wanted == null || recipeOf(seed).has(Ingredient.valueOf(wanted))) {
             run(seed);
-        } catch (AssertionError e) {
-            failed.put(seed, e);
-            System.out.println("Seed " + seed + " failed: " + e.getCause());
         }
     }
 
+    /** Returns a number that differs for runs that differ in any event. */
     private long run(long seed) {
-        return run(seed, Set.of());
-    }
-
-    /**
-     * Returns a number that differs for runs that differ in any event.
-     *
-     * @param withheld ingredients that are younger than a fixed seed, and would give it another recipe
-     */
-    private long run(long seed, Set<Ingredient> withheld) {
-        boolean only = Long.getLong("seed") != null;
+        boolean only = SeedRange.isOneChosen();
         var events = new EventQueue(seed, Integer.MAX_VALUE);
-        var recipe = new Recipe(events, withheld);
+        var recipe = new Recipe(events, Focus.ofSeed(seed));
         try (var failures = new UnexpectedFailures(!only)) {
             if (only) {
                 failures.logTo(events);
             }
-            new EverythingRun(new SimulatedTime(events, failures), recipe).run();
+            var run = new EverythingRun(new SimulatedTime(events, failures), recipe);
+            run.run();
             if (only) {
                 System.out.println(events.history());
             }
+            System.out.println("Seed " + seed + " (" + Focus.ofSeed(seed) + ") " + run.losses());
+            pairs.add(recipe.arisen());
+            recipe.ambushed().forEach(moment -> ambushed.merge(moment, 1, Integer::sum));
             return events.fingerprint();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "Run it again with: bin/test EverythingSimulation#nothingIsLostWhileADiskHasIt -Dseed=" + seed
-                            + "\nIts history is in " + save(seed, recipe + "\n" + events.history(), e),
+                    "Failed with seed " + seed + ". Its history is in "
+                            + save(seed, recipe + "\n" + events.history(), e),
                     e);
-        } finally {
-            pairs.add(recipe.arisen());
         }
     }
 

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +19,8 @@ final class IdempotentProducer extends PartitionClient {
     private static final long MAX_PAUSE_MS = 200;
 
     private final int count;
+    private final long maxPauseMs;
+    private final BooleanSupplier mayEnd;
     private final ArrayDeque<Batch> unacknowledged = new ArrayDeque<>();
     private int created;
     private int unanswered;
@@ -24,12 +29,15 @@ final class IdempotentProducer extends PartitionClient {
     private long producerId = -1;
     private short epoch;
     private int nextSequence;
+    private Batch lastAcknowledged;
 
     private static final class Batch {
         private final List<String> values;
+        private final long createdMs;
         private int sequence;
 
-        private Batch(List<String> values, int sequence) {
+        private Batch(List<String> values, long createdMs, int sequence) {
+            this.createdMs = createdMs;
             this.values = values;
             this.sequence = sequence;
         }
@@ -37,13 +45,25 @@ final class IdempotentProducer extends PartitionClient {
 
     /** @param count how many records to send */
     IdempotentProducer(SimulatedCluster cluster, String name, Target target, int count) {
+        this(cluster, name, target, count, MAX_PAUSE_MS, () -> false);
+    }
+
+    /** Ends earlier if it may. */
+    IdempotentProducer(
+            SimulatedCluster cluster, String name, Target target, int count, long maxPauseMs, BooleanSupplier mayEnd) {
         super(cluster, name, target);
         this.count = count;
+        this.maxPauseMs = maxPauseMs;
+        this.mayEnd = mayEnd;
     }
 
     @Override
     boolean isDone() {
-        return created == count && unacknowledged.isEmpty();
+        return !hasMore() && unacknowledged.isEmpty();
+    }
+
+    private boolean hasMore() {
+        return created < count && !mayEnd.getAsBoolean();
     }
 
     @Override
@@ -63,19 +83,19 @@ final class IdempotentProducer extends PartitionClient {
                 sendsAgain = false;
                 unacknowledged.forEach(this::send);
             }
-        } else if (unacknowledged.size() < MAX_IN_FLIGHT && created < count) {
+        } else if (unacknowledged.size() < MAX_IN_FLIGHT && hasMore()) {
             int records = (int) events.between(1, Math.min(MAX_RECORDS, count - created));
             var values = IntStream.range(created, created + records)
                     .mapToObj(number -> this + "-" + number)
                     .toList();
             created += records;
             values.forEach(value -> target.history().sent(value, true));
-            var batch = new Batch(values, nextSequence);
+            var batch = new Batch(values, events.nowMs(), nextSequence);
             nextSequence += records;
             unacknowledged.add(batch);
             send(batch);
         }
-        stepWithin(MAX_PAUSE_MS);
+        stepWithin(unacknowledged.isEmpty() || !sendsAgain ? maxPauseMs : MAX_PAUSE_MS);
     }
 
     private void initialize() {
@@ -107,30 +127,42 @@ final class IdempotentProducer extends PartitionClient {
 
     private void send(Batch batch) {
         unanswered++;
+        var leader = view();
+        boolean isCommitted = target.history().mustKnow(batch.values.get(0));
         var request = target.produce(events.nowMs(), (short) -1, producerId, epoch, batch.sequence, batch.values);
         this.<ProduceResponse>call(request, Target.PRODUCE_VERSION, response -> {
             unanswered--;
-            answered(batch, response);
+            answered(batch, leader, isCommitted, response);
         });
     }
 
-    private void answered(Batch batch, ProduceResponse response) {
+    private void answered(Batch batch, ReplicaView leader, boolean wasCommitted, ProduceResponse response) {
         var part = response.responses().get(0).partitionResponses().get(0);
         var error = ErrorCode.of(part.errorCode());
         if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
             if (unacknowledged.remove(batch)) {
-                for (int i = 0; i < batch.values.size(); i++) {
-                    long offset = part.baseOffset() < 0 ? -1 : part.baseOffset() + i;
-                    target.history().acknowledged(batch.values.get(i), offset);
-                }
+                lastAcknowledged = batch;
+                target.history().committed(leader, batch.values, part.baseOffset());
             }
             return;
         }
         log(error + " for " + batch.values);
         moveOn(error);
+        if (error == ErrorCode.NOT_ENOUGH_REPLICAS && wasCommitted && leader.isOfNewestLeader() && unacknowledged.contains(batch)) {
+            target.history().check(!target.history().mustKnow(batch.values.get(0)), "refuses the committed " + batch.values);
+        }
         boolean isForgotten = error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || error == ErrorCode.UNKNOWN_PRODUCER_ID;
         if (isForgotten && batch == unacknowledged.peek() && !sendsAgain) {
-            target.history().check(target.history().mayHaveLost(), "has forgotten " + this);
+            var last = lastAcknowledged == null ? batch : lastAcknowledged;
+            target.history()
+                    .forgotten(
+                            toString(),
+                            Stream.concat(last.values.stream(), batch.values.stream())
+                                    .toList(),
+                            Math.min(last.createdMs, batch.createdMs),
+                            unacknowledged.stream()
+                                    .flatMap(each -> each.values.stream())
+                                    .toList());
             producerId = -1;
         }
         sendsAgain = true;

@@ -16,6 +16,12 @@ enum Ingredient {
     OLD_FEATURE_LEVELS,
     /** The schema registry. */
     SCHEMAS,
+    /** Retention and DeleteRecords. */
+    DELETIONS,
+    /** Producers, transactional ids and committed offsets expire. */
+    EXPIRY,
+    ACLS,
+    QUOTAS,
 
     JOBS,
     REPAIRS,
@@ -23,9 +29,13 @@ enum Ingredient {
     RESTARTS,
     CHANGED_CONFIGS,
     RECREATED_TOPICS,
+    UNCLEAN_ELECTIONS,
     /** Needs backups. Topics are restored into the running cluster, under other names. */
     RESTORES,
 
+    /** Of one node at a time. */
+    CRASHES,
+    /** Of any number of nodes. */
     POWER_CUTS,
     LOST_DISKS,
     LOST_NODES,
@@ -35,10 +45,24 @@ enum Ingredient {
     FULL_DISKS,
     BAD_DISKS,
     BAD_NETWORK,
+    SLOW_LINKS,
+    /** A minority of the nodes is cut off from the others, but not from the clients. */
+    ISOLATION,
+    LATE_REQUESTS,
+    WRONG_CLOCKS,
+    /** See {@link Ambushes}. */
+    AMBUSHES,
+    /** See {@link LoneFaults}. */
+    LONE_FAULTS,
     /** The rules of {@code barnabas fault}. */
     FAULT_RULES;
 
     boolean isFault() {
-        return compareTo(POWER_CUTS) >= 0;
+        return compareTo(CRASHES) >= 0;
+    }
+
+    /** Whether it brings clients of its own, which make a run slow. */
+    boolean hasClients() {
+        return compareTo(BACKUPS) <= 0 || this == SCHEMAS;
     }
 }

@@ -83,6 +83,16 @@ abstract class PartitionClient extends SimulatedClient {
         return atFollower;
     }
 
+    /** Goes to the replica that the leader prefers. */
+    final void follow(int nodeId) {
+        atFollower = true;
+        settle(nodeId);
+    }
+
+    final ReplicaView view() {
+        return view(target.id().topicPartition());
+    }
+
     final int leaderEpoch() {
         return leaderEpoch;
     }

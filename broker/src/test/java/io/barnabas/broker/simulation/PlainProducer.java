@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.function.BooleanSupplier;
+
 import java.util.List;
 
 import io.barnabas.protocol.ErrorCode;
@@ -13,17 +15,39 @@ final class PlainProducer extends PartitionClient {
 
     private final short acks;
     private final int count;
+    private final long maxPauseMs;
+    private final BooleanSupplier mayEnd;
+    private Runnable whenAcknowledged = () -> {};
     private int created;
 
     PlainProducer(SimulatedCluster cluster, String name, Target target, int acks, int count) {
+        this(cluster, name, target, acks, count, MAX_PAUSE_MS, () -> false);
+    }
+
+    /** Ends earlier if it may. */
+    PlainProducer(
+            SimulatedCluster cluster,
+            String name,
+            Target target,
+            int acks,
+            int count,
+            long maxPauseMs,
+            BooleanSupplier mayEnd) {
         super(cluster, name, target);
+        this.maxPauseMs = maxPauseMs;
+        this.mayEnd = mayEnd;
         this.acks = (short) acks;
         this.count = count;
     }
 
+    PlainProducer whenAcknowledged(Runnable task) {
+        whenAcknowledged = task;
+        return this;
+    }
+
     @Override
     boolean isDone() {
-        return created == count;
+        return created == count || mayEnd.getAsBoolean();
     }
 
     @Override
@@ -34,10 +58,14 @@ final class PlainProducer extends PartitionClient {
         if (acks == 0) {
             open.sendWithoutAnswer(request, Target.PRODUCE_VERSION);
         } else {
+            var leader = view();
             this.<ProduceResponse>call(request, Target.PRODUCE_VERSION, response -> {
                 var part = response.responses().get(0).partitionResponses().get(0);
                 if (part.errorCode() == ErrorCode.NONE.code()) {
-                    if (acks != 1 || cluster.size() == 1) {
+                    whenAcknowledged.run();
+                    if (acks != 1) {
+                        target.history().committed(leader, List.of(value), part.baseOffset());
+                    } else if (cluster.size() == 1) {
                         target.history().acknowledged(value, part.baseOffset());
                     }
                 } else {
@@ -46,6 +74,6 @@ final class PlainProducer extends PartitionClient {
                 }
             });
         }
-        stepWithin(MAX_PAUSE_MS);
+        stepWithin(maxPauseMs);
     }
 }

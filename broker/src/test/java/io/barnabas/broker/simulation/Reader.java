@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.Collection;
+
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 
@@ -22,6 +24,8 @@ final class Reader extends PartitionClient {
     private boolean asked;
     private boolean done;
     private long offset;
+    /** Where the last records came from; null before the first. */
+    private ReplicaView source;
 
     /** @param untilEnd whether to stop at the high watermark and check that no record is missing */
     Reader(SimulatedCluster cluster, String name, Target target, boolean untilEnd) {
@@ -67,16 +71,18 @@ final class Reader extends PartitionClient {
         var request = target.fetch(leaderEpoch(), offset, (int) events.between(1, 2_000), transactions != null)
                 .maxWaitMs(maxWaitMs)
                 .minBytes(minBytes);
+        var view = view();
+        long from = offset;
         this.<FetchResponse>call(request, Target.FETCH_VERSION, response -> {
             asked = false;
             if (!done) {
-                answered(response.responses().get(0).partitions().get(0));
+                answered(view, response.responses().get(0).partitions().get(0));
             }
-            stepWithin(MAX_PAUSE_MS);
+            stepWithin(untilEnd && offset < target.history().end() && offset > from ? 1 : MAX_PAUSE_MS);
         });
     }
 
-    private void answered(FetchResponse.PartitionData part) {
+    private void answered(ReplicaView view, FetchResponse.PartitionData part) {
         var error = ErrorCode.of(part.errorCode());
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE && isAtFollower()) {
             // The follower does not have these records yet.
@@ -92,20 +98,21 @@ final class Reader extends PartitionClient {
             moveOn(error);
             return;
         }
-        var aborted = new AbortedTransactions(transactions == null ? null : part.abortedTransactions());
-        for (var batch : new RecordBatches(part.records().buffer())) {
-            if (!aborted.hides(batch) && !batch.isControl()) {
-                batch.records().forEach(this::read);
-            }
-            offset = Math.max(offset, batch.nextOffset());
-        }
+        var fetched = FetchedRecords.of(part, offset, transactions != null);
+        target.history().consumers().ifPresent(promises -> promises.checkFetch(view, fetched));
+        fetched.ids().forEach(this::read);
+        offset = fetched.nextOffset();
+        source = fetched.isEmpty() ? source : view;
         // A new leader may not know yet that all records are committed.
         if (untilEnd
                 && offset >= Math.max(part.highWatermark(), target.history().end())) {
             if (transactions == null) {
                 target.history().complete(whole);
             } else {
-                transactions.complete(whole.values());
+                transactions.complete(target.history()
+                        .log()
+                        .<Collection<String>>map(CommittedLog::visibleIds)
+                        .orElse(whole.values()));
             }
             done = true;
         }
@@ -124,7 +131,7 @@ final class Reader extends PartitionClient {
                 boolean isDeleted = part.offset() > offset && target.history().mayBeginAt(part.offset());
                 target.history()
                         .check(
-                                isDeleted || target.history().mayHaveLost(),
+                                isDeleted || (source != null && target.history().mayHaveLost(source, offset)) || (source == null && target.history().mayHaveLost()),
                                 "begins at " + part.offset() + " and does not have offset " + offset);
                 offset = part.offset();
                 whole.clear();
@@ -135,14 +142,11 @@ final class Reader extends PartitionClient {
         });
     }
 
-    private void read(Record record) {
-        if (record.offset() >= offset) {
-            var value = StandardCharsets.UTF_8.decode(record.value()).toString();
-            target.history().read(value, record.offset());
-            if (transactions != null) {
-                transactions.read(value);
-            }
-            whole.put(record.offset(), value);
+    private void read(long at, String value) {
+        target.history().read(value, at);
+        if (transactions != null) {
+            transactions.read(value);
         }
+        whole.put(at, value);
     }
 }

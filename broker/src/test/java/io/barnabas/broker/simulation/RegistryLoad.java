@@ -58,7 +58,7 @@ final class RegistryLoad {
 
     void start(Consumer<SimulatedClient> begin) {
         cluster.destroyed().listen(id -> id.topic().equals(SchemaTopic.NAME), ledger::destroyedFrom);
-        long endMs = events.nowMs() + Recipe.BUSY_MS;
+        long endMs = events.nowMs() + recipe.busyMs();
         BooleanSupplier isOver = () -> events.nowMs() >= endMs;
         for (int i = 1; i <= WRITERS; i++) {
             var client = new RoutingClient(cluster, "schema writer " + i);
@@ -100,7 +100,7 @@ final class RegistryLoad {
     }
 
     private CompletableFuture<Void> releaseForAWhile(RoutingClient operator) {
-        return operator.pause(Recipe.BUSY_MS)
+        return operator.pause(recipe.busyMs())
                 .thenCompose(due -> ask(operator, SchemaTopicAction.RELEASE))
                 .thenCompose(released -> operator.pause(MAX_PAUSE_MS))
                 .thenCompose(due -> ask(operator, SchemaTopicAction.TAKE_OVER));
@@ -131,7 +131,7 @@ final class RegistryLoad {
     CompletableFuture<Void> auditRestore(SimulatedCluster restored, ListBackupsResponse.ListedBackup backup) {
         var client = new RoutingClient(restored, "schema audit");
         var calls = new RegistryCalls(client, ledger, restored::any);
-        return calls.lookUpAll(BackupPromises.isComplete(backup) ? backup.timeMs() : 0)
+        return calls.lookUpAll(BackupPromises.isComplete(backup) ? backup.timeMs() - cluster.network().clocks().maxSkewMs() : 0)
                 .thenCompose(found -> restored.has(SchemaTopic.NAME)
                         ? ask(client, SchemaTopicAction.TAKE_OVER)
                         : CompletableFuture.completedFuture(null))

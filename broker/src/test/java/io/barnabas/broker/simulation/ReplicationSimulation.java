@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.harness.SeedRange;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +40,7 @@ class ReplicationSimulation {
     }
 
     private void start(int minInsyncReplicas, Map<String, String> settings) {
-        cluster = new ScriptedCluster(Long.getLong("seed", 1), minInsyncReplicas, settings);
+        cluster = new ScriptedCluster(SeedRange.single(1), minInsyncReplicas, settings);
     }
 
     /**

@@ -250,8 +250,8 @@ final class ShareFetcher extends SimulatedClient {
                     long at = offset;
                     values.get(offset).ifPresent(value -> records.read(value, at));
                 } else {
-                    // The logs have no gaps. The Java client would report one, and the record would be lost.
-                    records.check(topic.mayHaveLost(), "acquires offset " + offset + " without its record");
+                    // The Java client would report a gap, and the record would be lost.
+                    records.check(records.mayBeRemoved(offset) || topic.isExcused(partition, offset), "acquires offset " + offset + " without its record");
                 }
                 var hold = topic.deliveries(partition)
                         .delivered(
@@ -276,9 +276,7 @@ final class ShareFetcher extends SimulatedClient {
                                 record.offset(),
                                 batch.isControl()
                                         ? Optional.empty()
-                                        : Optional.of(StandardCharsets.UTF_8
-                                                .decode(record.value())
-                                                .toString())));
+                                        : Optional.of(RecordFormat.idOf(record))));
             }
         }
         return values;

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.OptionalLong;
+import java.util.function.BiPredicate;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -187,6 +190,26 @@ final class ShareHistory {
                 fail(offset, "has no dead letter after " + fate.holds);
             }
         });
+    }
+
+    /** When a member first got a record; empty if none has. */
+    OptionalLong firstDeliveryNs() {
+        return fates.values().stream()
+                .mapToLong(fate -> fate.holds.isEmpty() ? Long.MAX_VALUE : fate.holds.get(0).fetch.receivedNs)
+                .filter(timeNs -> timeNs < Long.MAX_VALUE)
+                .min();
+    }
+
+    /** Whether the work on a record, from its first fetch to its acceptance, passes a test. */
+    boolean hasWork(long offset, BiPredicate<Long, Long> fromAndToNs) {
+        var fate = fates.get(offset);
+        if (fate == null || fate.holds.isEmpty()) {
+            return false;
+        }
+        // The letter of a rejected record is written after the confirmation.
+        boolean hasEnded = !fate.confirmations.isEmpty() && fate.holds.stream().anyMatch(hold -> hold.mayBeAccepted);
+        long endNs = hasEnded ? fate.confirmations.get(fate.confirmations.size() - 1).receivedNs : Long.MAX_VALUE;
+        return fromAndToNs.test(fate.holds.get(0).fetch.sentNs, endNs);
     }
 
     private void fail(long offset, String what) {

@@ -25,7 +25,7 @@ final class ShareLagAudit extends SimulatedClient {
 
     @Override
     boolean isDone() {
-        return done || topic.mayHaveLost();
+        return done;
     }
 
     @Override
@@ -58,7 +58,7 @@ final class ShareLagAudit extends SimulatedClient {
             found = group.errorCode() == ErrorCode.NONE.code();
             done = found
                     && parts.size() == topic.partitionCount()
-                    && parts.stream().allMatch(part -> part.errorCode() == ErrorCode.NONE.code() && part.lag() == 0);
+                    && parts.stream().allMatch(this::isFinished);
             log(ErrorCode.of(group.errorCode()) + " "
                     + parts.stream()
                             .map(part -> ErrorCode.of(part.errorCode()) + ", start " + part.startOffset() + ", lag "
@@ -66,5 +66,12 @@ final class ShareLagAudit extends SimulatedClient {
                             .toList());
             stepWithin(MAX_PAUSE_MS);
         });
+    }
+
+    private boolean isFinished(DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition part) {
+        // A group may have finished more records than a loss has left.
+        boolean isAhead = part.lag() < 0 && cluster.losses().touchSince(Losses.inTopic(topic.name()), 0);
+        return (part.errorCode() == ErrorCode.NONE.code() && (part.lag() == 0 || isAhead))
+                || cluster.losses().excuse("lags of share groups", topic.mayHaveLostStart(part.partitionIndex()));
     }
 }

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.TopicIdPartition;
+import java.util.function.Predicate;
+
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -12,7 +15,8 @@ final class SharedTopic {
 
     private final List<Target> targets;
     private final List<ShareHistory> histories;
-    private boolean mayHaveLost;
+    private final EventQueue events;
+    private final Losses losses;
 
     /**
      * Begins the histories of a group.
@@ -21,19 +25,40 @@ final class SharedTopic {
      */
     SharedTopic(SimulatedCluster cluster, List<Target> targets, long lockMs) {
         this.targets = targets;
+        this.events = cluster.events();
+        this.losses = cluster.losses();
         this.histories = targets.stream()
                 .map(target -> new ShareHistory(
                         target.history().toString(),
                         TimeUnit.MILLISECONDS.toNanos(lockMs),
                         DELIVERY_LIMIT,
-                        offset -> mayHaveLost || target.history().mayBeDeleted(offset)))
+                        offset -> target.history().mayBeDeleted(offset) || isExcused(target.partition(), offset)))
                 .toList();
-        cluster.destroyed()
-                .listen(
-                        id -> id.topicId().equals(id())
-                                || id.topicPartition().topic().equals(DeadLetterTopic.NAME)
-                                || id.topicPartition().topic().startsWith("__"),
-                        offset -> mayHaveLost = true);
+    }
+
+    /** Whether a loss has touched a record, or the state of its deliveries. */
+    boolean isExcused(int partition, long offset) {
+        var id = targets.get(partition).id();
+        Predicate<TopicIdPartition> related = other ->
+                other.equals(id) || isState(other) || other.topic().equals(DeadLetterTopic.NAME);
+        return losses.excuse(
+                "deliveries",
+                losses.include(id, offset)
+                        || mayHaveLostStart(partition)
+                        || deliveries(partition)
+                                .hasWork(
+                                        offset,
+                                        (fromNs, toNs) -> losses.touch(related, events.msAt(fromNs), events.msAt(toNs))));
+    }
+
+    /** Whether a loss has touched the creation of the group's state. The group then begins again, or waits for an operator. */
+    boolean mayHaveLostStart(int partition) {
+        long firstNs = deliveries(partition).firstDeliveryNs().orElse(events.nanoTime());
+        return losses.touch(SharedTopic::isState, 0, events.msAt(firstNs));
+    }
+
+    private static boolean isState(TopicIdPartition id) {
+        return id.topic().equals(GroupHistory.TOPIC) || id.topic().equals("__share_group_state");
     }
 
     static String groupOf(String topic) {
@@ -64,15 +89,12 @@ final class SharedTopic {
         return histories.get(partition);
     }
 
-    /** Whether the cluster may have lost committed records, of this topic, its letters or the coordinators. */
-    boolean mayHaveLost() {
-        return mayHaveLost;
-    }
-
     /** Checks that the group has finished all records. Precondition: a reader has read them all. */
     void complete() {
         for (var target : targets) {
-            deliveries(target.partition()).complete(target.history().knownOffsets());
+            deliveries(target.partition()).complete(target.history().knownOffsets().stream()
+                    .filter(offset -> !target.history().mayBeRemoved(offset))
+                    .toList());
         }
     }
 

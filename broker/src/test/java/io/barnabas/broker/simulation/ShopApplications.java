@@ -38,7 +38,6 @@ final class ShopApplications {
     private final NavigableMap<Long, Long> shownOffsets = new TreeMap<>(Map.of(0L, -1L));
 
     private boolean hasLostTransactions;
-    private boolean hasLostOffsets;
     private long nextOrder;
     private long serial;
 
@@ -60,11 +59,26 @@ final class ShopApplications {
         bookmarks = ledger("bookmarks", events.chance(0.5) ? compacted : Map.of());
         clicks = ledger("clicks", Map.of("retention.ms", number(3_000, 12_000)));
         // Without its marker or its coordinator's state, a transaction may end either way, or never.
-        whenDestroyed(Set.of("__transaction_state", invoices.topic()), () -> {
+        whenDestroyed(Set.of(TransactionHistory.STATE_TOPIC, invoices.topic()), () -> {
             hasLostTransactions = true;
-            invoices.lostFrom(0);
+            invoices.forgetUnless(this::isSpared);
         });
-        whenDestroyed(Set.of("__consumer_offsets", orders.topic()), () -> hasLostOffsets = true);
+        whenDestroyed(Set.of("__consumer_offsets", orders.topic()), () -> shownOffsets.tailMap(0L, false).clear());
+    }
+
+    /** The markers of a transaction are committed before its producer's next one ends. */
+    private boolean isSpared(WriteLedger.Write write) {
+        long finishedMs = invoices.writes().stream()
+                .filter(next -> next.sentMs() > write.sentMs()
+                        && (next.input() == WriteLedger.NO_INPUT) == (write.input() == WriteLedger.NO_INPUT))
+                .mapToLong(WriteLedger.Write::acknowledgedMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return !cluster.losses().excuse("transactions", touchesInvoices(write.sentMs(), finishedMs));
+    }
+
+    private boolean touchesInvoices(long fromMs, long toMs) {
+        return cluster.losses().touch(Losses.inTopic(TransactionHistory.STATE_TOPIC).or(Losses.inTopic(invoices.topic())), fromMs, toMs);
     }
 
     private void whenDestroyed(Set<String> topics, Runnable action) {
@@ -92,7 +106,7 @@ final class ShopApplications {
 
     /** The offset that the group had certainly reached before this time, or −1. */
     long offsetBefore(long timeMs) {
-        return hasLostOffsets ? -1 : shownOffsets.lowerEntry(timeMs).getValue();
+        return shownOffsets.lowerEntry(timeMs).getValue();
     }
 
     static long positionIn(TopicClient.KeyValue record) {
@@ -148,9 +162,13 @@ final class ShopApplications {
 
     private CompletableFuture<?> bill(RoutingClient client, TransactionClient producer) {
         var input = new TopicClient(client, orders.topic());
+        long askedMs = events.nowMs();
         return input.committedOffset(GROUP)
                 .thenCompose(offset -> {
-                    shownOffsets.put(events.nowMs(), offset);
+                    if (!cluster.losses()
+                            .touchSince(Losses.inTopic(GroupHistory.TOPIC).or(Losses.inTopic(orders.topic())), askedMs)) {
+                        shownOffsets.put(events.nowMs(), Math.min(offset, orders.end()));
+                    }
                     nextOrder = Math.max(nextOrder, offset);
                     return input.poll(nextOrder);
                 })
@@ -186,7 +204,7 @@ final class ShopApplications {
                         .get()
                         .thenCompose(done -> producer.end(commits))
                         .thenApply(hasEnded -> {
-                            if (commits && hasEnded && !hasLostTransactions) {
+                            if (commits && hasEnded && !touchesInvoices(sentMs, events.nowMs())) {
                                 invoices.acknowledged(offset, record, order, sentMs);
                             }
                             return commits && hasEnded;

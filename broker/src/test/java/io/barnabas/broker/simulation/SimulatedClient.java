@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.TopicPartition;
+import java.util.Optional;
+
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -11,12 +14,14 @@ import io.barnabas.protocol.wire.ApiMessage;
 /** A client that continues until its work is done, whatever happens to its connection and to the broker. */
 abstract class SimulatedClient {
     private static final int MAX_BACKOFF_MS = 300;
+    private static final int MAX_HURRIED_MS = 6;
 
     final SimulatedCluster cluster;
     final EventQueue events;
     private final String name;
     private ClientConnection connection;
     private EventQueue.Event next;
+    private int hurriedSteps;
     /** The broker to which this client should be connected; OUTSIDE for any broker. */
     private int home = SimulatedNetwork.OUTSIDE;
 
@@ -36,16 +41,42 @@ abstract class SimulatedClient {
     /** Called when the connection has ended. Requests in flight get no response. */
     void disconnected() {}
 
+    Optional<String> user() {
+        return cluster.user();
+    }
+
     /** Takes the next step after a random pause, unless one is planned already. */
     final void stepWithin(long maxMs) {
-        if (next == null && !isDone()) {
-            next = events.afterNs(events.between(0, maxMs * 1_000_000), this::run);
+        if (isDone()) {
+            hangUp();
+        } else if (next == null) {
+            long pauseMs = hurriedSteps > 0 ? Math.min(maxMs, MAX_HURRIED_MS) : maxMs;
+            hurriedSteps = Math.max(0, hurriedSteps - 1);
+            next = events.afterNs(events.between(0, pauseMs * 1_000_000), this::run);
+        }
+    }
+
+    /** Takes so many steps with hardly a pause, so that a fault finds work that is under way. */
+    final void hurry(int steps) {
+        hurriedSteps = steps;
+        if (next != null) {
+            next.cancel();
+            next = null;
+            stepWithin(MAX_HURRIED_MS);
+        }
+    }
+
+    /** Each open connection costs time in every event of its broker. */
+    private void hangUp() {
+        if (connection != null && connection.isIdle()) {
+            connection.end();
         }
     }
 
     private void run() {
         next = null;
         if (isDone()) {
+            hangUp();
             return;
         }
         if (connection != null && home != connectedWith && (home != SimulatedNetwork.OUTSIDE || events.chance(0.5))) {
@@ -60,6 +91,9 @@ abstract class SimulatedClient {
         if (connection == null) {
             connection = cluster.connect(home);
             connectedWith = home;
+            if (connection != null) {
+                user().ifPresent(connection::logIn);
+            }
         }
         if (connection == null) {
             home = SimulatedNetwork.OUTSIDE;
@@ -79,16 +113,19 @@ abstract class SimulatedClient {
         return home != SimulatedNetwork.OUTSIDE && home == connectedWith;
     }
 
-    /**
-     * Whether the broker of this connection still coordinates this id only because it has not heard of its successor.
-     * As in Kafka, it cannot commit records then, but it answers from the state that it has.
-     */
-    final boolean isAtFormerCoordinator(String topic, String id) {
-        var partitions = cluster.newestImage().topics().byName(topic);
-        int leader = partitions
-                .partition(Math.abs(id.hashCode() % partitions.partitionCount()))
-                .leader();
-        return leader != connection.server().nodeId();
+    /** The replica on the broker of this connection, as it is now. */
+    final ReplicaView view(TopicPartition partition) {
+        return ReplicaView.of(cluster, connection.server(), partition);
+    }
+
+    /** Likewise for the replica with the state of a group. A former coordinator still answers from that, as in Kafka. */
+    final ReplicaView viewOfCoordinator(String groupId) {
+        int count = cluster.has(GroupHistory.TOPIC) ? cluster.partitionCount(GroupHistory.TOPIC) : 1;
+        return view(new TopicPartition(GroupHistory.TOPIC, Math.abs(groupId.hashCode() % count)));
+    }
+
+    final boolean isServerAlive() {
+        return connection.server().isAlive();
     }
 
     /** Disconnects from the current broker, and connects to any. */
@@ -98,10 +135,19 @@ abstract class SimulatedClient {
 
     /** Sends a request and handles its response. Without a response, the client takes its next step after a pause. */
     final <R extends ApiMessage> void call(ApiMessage request, int version, Consumer<R> handler) {
+        call(request, version, handler, () -> {});
+    }
+
+    /** Like the other method, and says when there will be no response. */
+    final <R extends ApiMessage> void call(ApiMessage request, int version, Consumer<R> handler, Runnable whenLost) {
         connection.<R>send(request, version, (R response, IOException failure) -> {
             if (failure == null) {
                 handler.accept(response);
+                if (isDone()) {
+                    hangUp();
+                }
             } else {
+                whenLost.run();
                 stepWithin(MAX_BACKOFF_MS);
             }
         });

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.Optional;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,12 +33,14 @@ final class SimulatedCluster {
     private final Map<String, String> overrides = new HashMap<>();
     private final IntFunction<BrokerConfig> configs;
     private final Crashes crashes;
-    private final CommittedRecords committed = new CommittedRecords();
+    private final Losses losses;
+    private final CommittedRecords committed;
     private final List<Runnable> checks = new ArrayList<>();
     private final OldMetadata oldMetadata;
     private final NetworkFaults networkFaults;
     private final DestroyedRecords destroyed;
     private boolean allowsLoss;
+    private Optional<String> user = Optional.empty();
 
     /**
      * @param size how many nodes there are; each is a broker and a controller
@@ -68,6 +72,8 @@ final class SimulatedCluster {
             IntFunction<Map<String, String>> files) {
         this.events = network.events();
         this.network = network;
+        this.losses = new Losses(events);
+        this.committed = new CommittedRecords(events, losses);
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();
         this.quorum = new SimulatedQuorum(network, nodeIds);
         this.configs = id -> {
@@ -244,12 +250,28 @@ final class SimulatedCluster {
                 .toList();
     }
 
+    Losses losses() {
+        return losses;
+    }
+
     /** A partition for clients. Its history forgets a record only if all copies of it are destroyed. */
     Target target(String topic, int partition) {
+        return target(topic, partition, TopicRules.KEEPS_ALL, RecordFormat.PLAIN);
+    }
+
+    Target target(String topic, int partition, TopicRules rules, RecordFormat format) {
         var id = new TopicIdPartition(topicId(topic), topic, partition);
-        var history = new PartitionHistory(topic + "-" + partition, () -> destroyed.isUnsettled(id::equals));
-        destroyed.listen(id::equals, history::lostFrom);
-        return new Target(topic, id.topicId(), partition, history);
+        var history = new PartitionHistory(new CommittedLog(this, id, rules));
+        return new Target(topic, id.topicId(), partition, history, format);
+    }
+
+    /** The user as whom the clients log in from now on. */
+    void logClientsInAs(String name) {
+        user = Optional.of(name);
+    }
+
+    Optional<String> user() {
+        return user;
     }
 
     /**
@@ -313,25 +335,31 @@ final class SimulatedCluster {
      * works again when the node restarts.
      */
     void failDisk() {
-        var machine = any();
+        failDiskForAWhile(any());
+    }
+
+    void failDiskForAWhile(SimulatedMachine machine) {
         if (machine.isUp()) {
-            var operation = List.of("write", "force", "create", "read")
-                    .get(events.random().nextInt(4));
-            var logDir = machine.anyLogDir();
-            events.log(machine + ": the disk fails to " + operation + " in " + logDir);
-            crashes.crashed(machine.nodeId(), Crash.KILL, newestImage());
-            var node = machine.node();
-            node.failDisk(operation, logDir);
+            failDisk(machine, events.oneOf(List.of("write", "force", "create", "read")));
+            var process = machine.node().process();
             events.afterMs(events.between(0, MAX_SLOW_MS), () -> {
-                if (node.process().isAlive()) {
+                if (process.isAlive()) {
                     kill(machine);
                 }
             });
         }
     }
 
+    /** Makes one kind of operation fail in a log directory, until the node restarts. */
+    void failDisk(SimulatedMachine machine, String operation) {
+        var logDir = machine.anyLogDir();
+        events.log(machine + ": the disk fails to " + operation + " in " + logDir);
+        crashes.crashed(machine.nodeId(), Crash.KILL, newestImage());
+        machine.node().failDisk(operation, logDir);
+    }
+
     /** Ends a process at once, and starts it again soon. */
-    private void kill(SimulatedMachine machine) {
+    void kill(SimulatedMachine machine) {
         takeDown(machine, Crash.KILL);
         machine.startSoon();
     }
@@ -435,13 +463,13 @@ final class SimulatedCluster {
     void afterEvent() {
         boolean hasChanged = false;
         for (var machine : machines) {
+            machine.finishHalt();
             var node = machine.node();
             if (node.process().hasRun()) {
                 hasChanged = true;
                 node.runController();
                 destroyed.follow(newestImage());
-                node.inspect(() -> node.partitions()
-                        .forEach(partition -> committed.check(machine.nodeId(), partition, allowsLoss)));
+                node.inspect(() -> committed.check(machine.nodeId(), node, allowsLoss));
                 network.pump(node.process());
                 if (node.mustEnd()) {
                     kill(machine);

@@ -32,6 +32,8 @@ final class SimulatedMachine {
     private SimulatedDisk disk = new SimulatedDisk();
     private SimulatedNode node;
     private SimulatedNode lastStopped;
+    private Runnable afterHalt;
+    private boolean hasStoppedCleanly;
     /** Null until {@link #keepBackups} is called. */
     private Backup backup;
 
@@ -110,6 +112,7 @@ final class SimulatedMachine {
             keepBackups();
         }
         events.log(this + ": starts");
+        disk.beforeEachOperation((operation, path) -> network.watcher().diskOperation(this, operation, path));
         node = new SimulatedNode(network, quorum, disk, List.copyOf(directoryIds.values()), boot, config);
         var started = node;
         if (quorum.isAlone()) {
@@ -131,10 +134,31 @@ final class SimulatedMachine {
         events.afterMs(events.between(0, MAX_DOWN_MS), this::start);
     }
 
+    /**
+     * Stops the node in the middle of a task, before its next operation on the disk.
+     *
+     * @param crash must crash this machine. It runs as soon as the task has unwound
+     */
+    void halt(Runnable crash) {
+        node.process().halt();
+        disk = disk.killProcess();
+        afterHalt = crash;
+    }
+
+    /** Called after each event. */
+    void finishHalt() {
+        var crash = afterHalt;
+        afterHalt = null;
+        if (crash != null) {
+            crash.run();
+        }
+    }
+
     /** Ends the node at once. If it is not running, only the disk suffers. */
     void crash(Crash crash) {
         events.log(this + ": " + crash);
         boolean wasUp = isUp();
+        hasStoppedCleanly = false;
         node.process().die();
         disk = crash.losesRecords() ? disk.crash(events.random()) : disk.killProcess();
         if (wasUp) {
@@ -164,16 +188,28 @@ final class SimulatedMachine {
         lastStopped = node;
         Runnable end = () -> {
             if (stopping.process().isAlive()) {
-                disk = stopping.close();
-                network.died(stopping.process(), false);
-                events.log(this + ": has stopped");
-                whenStopped.run();
+                try {
+                    stopping.close();
+                    hasStoppedCleanly = !stopping.hasFailingDisk();
+                } finally {
+                    // The machine may halt on the way.
+                    stopping.process().die();
+                    disk = disk.killProcess();
+                    network.died(stopping.process(), false);
+                    events.log(this + ": has stopped");
+                    whenStopped.run();
+                }
             }
         };
         node.process().run(() -> {
             stopping.leave().thenRun(() -> stopping.process().soon(end));
             stopping.process().timer().schedule(MAX_LEAVE_MS, end);
         });
+    }
+
+    /** Whether the last node that has ended here was stopped, and nothing has befallen its disks. */
+    boolean hasStoppedCleanly() {
+        return hasStoppedCleanly;
     }
 
     /** Whether the node has been told to stop. It may still serve for a while. */

@@ -38,6 +38,11 @@ final class SimulatedNetwork {
     private final Traffic traffic = new Traffic();
     private BiConsumer<SimulatedProcess, Runnable> runner = (process, task) -> task.run();
     private final Set<Way> cuts = new HashSet<>();
+    /** The highest latency of each slow link. */
+    private final Map<Way, Long> slowMs = new HashMap<>();
+
+    private final NodeClocks clocks;
+    private WorkWatcher watcher = WorkWatcher.NONE;
 
     /** The node that answers at the address of a node, if it is not that node. */
     private final Map<Integer, Integer> routes = new HashMap<>();
@@ -61,6 +66,19 @@ final class SimulatedNetwork {
     SimulatedNetwork(EventQueue events, String clusterId) {
         this.events = events;
         this.clusterId = clusterId;
+        this.clocks = new NodeClocks(events);
+    }
+
+    NodeClocks clocks() {
+        return clocks;
+    }
+
+    WorkWatcher watcher() {
+        return watcher;
+    }
+
+    void showWorkTo(WorkWatcher newWatcher) {
+        watcher = newWatcher;
     }
 
     String clusterId() {
@@ -170,7 +188,7 @@ final class SimulatedNetwork {
     }
 
     boolean isCut(int from, int to) {
-        return cuts.contains(new Way(from, to));
+        return !cuts.isEmpty() && cuts.contains(new Way(from, to));
     }
 
     /** Whether the network between two machines works in both directions. */
@@ -190,6 +208,17 @@ final class SimulatedNetwork {
                 cut(other, nodeId);
             }
         }
+    }
+
+    /** Makes one direction of a link slow, or fast again with 0. A client's end is {@link #OUTSIDE}. */
+    void slowDown(int from, int to, long maxMs) {
+        slowMs.compute(new Way(from, to), (way, before) -> maxMs == 0 ? null : maxMs);
+    }
+
+    /** What a slow link adds to the latency of some bytes. */
+    long drawDelayNs(int from, int to) {
+        var maxMs = slowMs.isEmpty() ? null : slowMs.get(new Way(from, to));
+        return maxMs == null ? 0 : events.between(0, maxMs * 1_000_000);
     }
 
     void heal() {
@@ -226,7 +255,7 @@ final class SimulatedNetwork {
     /** Breaks one of the connections of clients outside the cluster. */
     void cutClient() {
         var ofClients =
-                all().stream().filter(connection -> connection.client() == null).toList();
+                all().stream().filter(connection -> connection.client() == null && connection.isOpen()).toList();
         if (!ofClients.isEmpty()) {
             ofClients.get(events.random().nextInt(ofClients.size())).cut();
         }
@@ -261,7 +290,7 @@ final class SimulatedNetwork {
             if (connection.server() == process) {
                 connection.pump();
             }
-            if (!connection.isOpen()) {
+            if (!connection.isOpenAtServer()) {
                 accepted.remove(i);
             }
         }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.broker.quota.QuotaManager;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -72,6 +74,7 @@ final class SimulatedNode {
     private boolean diskIsGone;
     private boolean isRefused;
     private boolean isInspected;
+    private boolean hasFailingDisk;
     private boolean hasMetrics;
     /** Replaces the metadata of a process that has ended with another history. */
     private MetadataImage shown;
@@ -85,18 +88,18 @@ final class SimulatedNode {
             int boot,
             BrokerConfig config) {
         this.disk = disk;
-        var events = network.events();
         var identity = new NodeIdentity(network.clusterId(), directoryIds, directoryIds.get(0));
         process = new SimulatedProcess(network, config.nodeId(), disk, boot);
         network.started(process);
-        acls = EnforcedAcls.of(config, telemetry, events);
+        acls = EnforcedAcls.of(config, telemetry, process.clock());
         metadata.listen(acls::apply);
+        var quotas = QuotaManager.of(config, telemetry, process.clock());
+        metadata.listen(quotas::apply);
+        process.enforce(quotas);
         broker = new BrokerServer(config, process, telemetry, acls.authorizer());
         broker.openLogs(identity, () -> diskIsGone = true);
         awaitController(config.isController() ? vote(config, identity, quorum) : follow(config));
-        if (controller != null) {
-            tick();
-        }
+        tick();
     }
 
     /** Starts the controller of this node. */
@@ -120,7 +123,7 @@ final class SimulatedNode {
                 listener -> controllers(config),
                 process.timer(),
                 process::soon);
-        var balance = new ReplicaMover(config, controller, () -> lead, process.newThread(), process.timer(), events);
+        var balance = new ReplicaMover(config, controller, () -> lead, process.newThread(), process.timer(), process.clock());
         metadata.listen(balance::apply);
         var handlers = InProcessController.handlers(
                 config,
@@ -130,7 +133,7 @@ final class SimulatedNode {
                 metadata,
                 member,
                 process.timer(),
-                events,
+                process.clock(),
                 new MetadataFeedHandler(feed::ask));
         process.serveController(handlers);
         try {
@@ -145,7 +148,7 @@ final class SimulatedNode {
                 process.connectToControllers(),
                 () -> metadata.image().history(),
                 process.timer(),
-                events);
+                process.clock());
     }
 
     /** Follows the metadata of the controllers. */
@@ -158,6 +161,7 @@ final class SimulatedNode {
                 metadata,
                 process.newThread(),
                 process.timer(),
+                config.longValue("broker.heartbeat.interval.ms"),
                 () -> true,
                 failure -> {
                     throw new AssertionError("The node cannot follow its metadata", failure);
@@ -194,7 +198,7 @@ final class SimulatedNode {
         controller.watch(watch);
     }
 
-    /** Lets the controller check its timeouts, even if there are no other events. */
+    /** Lets the controller and the connections check their timeouts, even if there are no other events. */
     private void tick() {
         process.timer().schedule(TICK_MS, this::tick);
     }
@@ -254,7 +258,12 @@ final class SimulatedNode {
 
     /** From now on, some operations in a log directory fail. */
     void failDisk(String operation, Path logDir) {
+        hasFailingDisk = true;
         disk.failWhen((attempted, path) -> !isInspected && attempted.equals(operation) && path.startsWith(logDir));
+    }
+
+    boolean hasFailingDisk() {
+        return hasFailingDisk;
     }
 
     /** Runs a check that reads the logs. A disk that fails for the broker still works for it. */
@@ -338,10 +347,9 @@ final class SimulatedNode {
         return broker.leave();
     }
 
-    /** Ends the process cleanly. Returns the disk as the next process finds it. */
-    SimulatedDisk close() {
+    /** Ends the process cleanly. */
+    void close() {
         broker.close();
-        return disk.killProcess();
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.barnabas.broker.simulation;
 
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.quota.QuotaManager;
+
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +53,7 @@ final class SimulatedProcess implements BrokerEnvironment {
     private final EventQueue events;
     private final int nodeId;
     private final int boot;
+    private final Clock clock;
     private final SimulatedDisk disk;
     private final List<SimulatedPool> pools = new ArrayList<>();
     /** The events that arrived while the process was paused. */
@@ -60,6 +65,9 @@ final class SimulatedProcess implements BrokerEnvironment {
     private long maxDiskNs = MAX_DISK_NS;
     private boolean alive = true;
     private boolean paused;
+    private boolean isHalted;
+    private int depth;
+    private QuotaManager quotas = QuotaManager.NONE;
     private boolean ran;
     /** The pool whose task runs now; null if there is none. */
     private SimulatedPool running;
@@ -73,6 +81,7 @@ final class SimulatedProcess implements BrokerEnvironment {
         this.events = network.events();
         this.nodeId = nodeId;
         this.disk = disk;
+        this.clock = network.clocks().of(nodeId);
     }
 
     int nodeId() {
@@ -94,9 +103,32 @@ final class SimulatedProcess implements BrokerEnvironment {
         controllerListener = null;
     }
 
+    /** The process ends in the middle of its task. The rest of that task finds no disk, and sends nothing. */
+    void halt() {
+        isHalted = true;
+    }
+
+    /** Whether the current task is one of this process. */
+    boolean isRunning() {
+        return depth > 0;
+    }
+
+    boolean isHalted() {
+        return isHalted;
+    }
+
+    /** Call this before the broker serves. */
+    void enforce(QuotaManager ofClients) {
+        quotas = ofClients;
+    }
+
     /** Makes the disk slower, or as fast as before. */
     void slowDown(boolean slow) {
         maxDiskNs = slow ? MAX_SLOW_DISK_NS : MAX_DISK_NS;
+    }
+
+    void slowDownTo(long maxMs) {
+        maxDiskNs = TimeUnit.MILLISECONDS.toNanos(maxMs);
     }
 
     /** Makes the timers of a class wait at least so long, for a run that cannot afford days of its ticks. */
@@ -131,9 +163,18 @@ final class SimulatedProcess implements BrokerEnvironment {
     void run(Runnable task) {
         if (alive && paused) {
             missed.add(task);
-        } else if (alive) {
+        } else if (alive && !isHalted) {
             ran = true;
-            network.run(this, task);
+            depth++;
+            try {
+                network.run(this, task);
+            } catch (RuntimeException e) {
+                if (!isHalted) {
+                    throw e;
+                }
+            } finally {
+                depth--;
+            }
         }
     }
 
@@ -155,7 +196,7 @@ final class SimulatedProcess implements BrokerEnvironment {
     boolean hasRun() {
         boolean has = ran;
         ran = false;
-        return has && alive;
+        return has && alive && !isHalted;
     }
 
     /** The listener for clients and other brokers; null while the broker serves none. */
@@ -170,7 +211,7 @@ final class SimulatedProcess implements BrokerEnvironment {
 
     /** Starts to accept requests to the controller. */
     void serveController(HandlerRegistry handlers) {
-        controllerListener = new SimulatedListener(handlers, this::soon, events::nanoTime);
+        controllerListener = new SimulatedListener(handlers, this::soon, events::nanoTime, QuotaManager.NONE);
     }
 
     /** Runs a task on another thread. */
@@ -289,7 +330,7 @@ final class SimulatedProcess implements BrokerEnvironment {
 
     @Override
     public Clock clock() {
-        return events;
+        return clock;
     }
 
     @Override
@@ -343,7 +384,7 @@ final class SimulatedProcess implements BrokerEnvironment {
 
     @Override
     public void serve(HandlerRegistry handlers, int logFilesToOpen) {
-        listener = new SimulatedListener(handlers, this::soon, events::nanoTime);
+        listener = new SimulatedListener(handlers, this::soon, events::nanoTime, quotas);
     }
 
     @Override

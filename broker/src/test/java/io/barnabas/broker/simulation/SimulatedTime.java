@@ -24,6 +24,10 @@ final class SimulatedTime {
         return events;
     }
 
+    UnexpectedFailures failures() {
+        return failures;
+    }
+
     void drive(SimulatedCluster cluster) {
         clusters.add(cluster);
     }

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.message.AlterClientQuotasRequest;
+import java.util.stream.Stream;
+
 import java.util.List;
 
 import io.barnabas.protocol.TopicPartition;
@@ -9,11 +12,13 @@ import io.barnabas.protocol.wire.ApiMessage;
 
 /** Sends one request of an operator to any node, until there is a response. That may be a refusal. */
 final class SingleRequest extends SimulatedClient {
+    private static final byte BROKER = 4;
+
     private final ApiMessage request;
     private final int version;
     private boolean done;
 
-    private SingleRequest(SimulatedCluster cluster, String name, ApiMessage request, int version) {
+    SingleRequest(SimulatedCluster cluster, String name, ApiMessage request, int version) {
         super(cluster, name);
         this.request = request;
         this.version = version;
@@ -31,16 +36,39 @@ final class SingleRequest extends SimulatedClient {
     }
 
     static SingleRequest configure(SimulatedCluster cluster, String topic, String key, String value) {
+        return configure(cluster, ConfigChanger.TOPIC, topic, key, value);
+    }
+
+    static SingleRequest configureBroker(SimulatedCluster cluster, int nodeId, String key, String value) {
+        return configure(cluster, BROKER, Integer.toString(nodeId), key, value);
+    }
+
+    private static SingleRequest configure(SimulatedCluster cluster, byte type, String name, String key, String value) {
         var resource = new IncrementalAlterConfigsRequest.AlterConfigsResource()
-                .resourceType(ConfigChanger.TOPIC)
-                .resourceName(topic);
+                .resourceType(type)
+                .resourceName(name);
         resource.configs()
                 .add(new IncrementalAlterConfigsRequest.AlterableConfig()
                         .name(key)
                         .value(value));
         var request = new IncrementalAlterConfigsRequest();
         request.resources().add(resource);
-        return new SingleRequest(cluster, "give " + topic + " " + key + "=" + value, request, 1);
+        return new SingleRequest(cluster, "give " + name + " " + key + "=" + value, request, 1);
+    }
+
+    /** Limits the bytes per second that the clients outside the cluster write and read at each broker; 0 ends that. */
+    static SingleRequest limitClients(SimulatedCluster cluster, long bytes) {
+        var entry = new AlterClientQuotasRequest.EntryData()
+                .entity(List.of(new AlterClientQuotasRequest.EntityData()
+                        .entityType("client-id")
+                        .entityName("client")))
+                .ops(Stream.of("producer_byte_rate", "consumer_byte_rate")
+                        .map(key -> new AlterClientQuotasRequest.OpData()
+                                .key(key)
+                                .value((double) bytes)
+                                .remove(bytes == 0))
+                        .toList());
+        return new SingleRequest(cluster, "quota of " + bytes, new AlterClientQuotasRequest().entries(List.of(entry)), 1);
     }
 
     @Override

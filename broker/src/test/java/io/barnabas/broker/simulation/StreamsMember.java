@@ -7,6 +7,9 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 
 /** A member of a streams group (KIP-1071) whose topology only reads one topic. */
 final class StreamsMember extends GroupMember {
+    /** So long that only the session ends a membership. */
+    private static final int REBALANCE_TIMEOUT_MS = 120_000;
+
     private static final String SUBTOPOLOGY = "0";
 
     StreamsMember(SimulatedCluster cluster, String name, GroupHistory group, String topic, int commits) {
@@ -17,12 +20,12 @@ final class StreamsMember extends GroupMember {
     void beat(boolean leaves) {
         var owned = new StreamsGroupHeartbeatRequest.TaskIds()
                 .subtopologyId(SUBTOPOLOGY)
-                .partitions(List.copyOf(assigned));
+                .partitions(owned());
         var request = new StreamsGroupHeartbeatRequest()
                 .groupId(group.groupId())
                 .memberId(memberId)
                 .memberEpoch(leaves ? -1 : epoch)
-                .activeTasks(assigned.isEmpty() ? List.of() : List.of(owned))
+                .activeTasks(owned().isEmpty() ? List.of() : List.of(owned))
                 .standbyTasks(List.of())
                 .warmupTasks(List.of());
         if (epoch == 0) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.message.OffsetForLeaderEpochRequest;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -13,7 +15,7 @@ import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.wire.RecordBytes;
 
 /** A partition that clients use. */
-record Target(String topic, Uuid topicId, int partition, PartitionHistory history) {
+record Target(String topic, Uuid topicId, int partition, PartitionHistory history, RecordFormat format) {
     /** The first version that has topic ids. */
     static final int PRODUCE_VERSION = 13;
     /** Likewise. */
@@ -21,6 +23,12 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
 
     static final int LIST_VERSION = 8;
     static final long EARLIEST = -2;
+
+    static final long LATEST = -1;
+
+    Target(String topic, Uuid topicId, int partition, PartitionHistory history) {
+        this(topic, topicId, partition, history, RecordFormat.PLAIN);
+    }
 
     TopicIdPartition id() {
         return new TopicIdPartition(topicId, topic, partition);
@@ -43,6 +51,19 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
                         .partitionMaxBytes(maxBytes));
         request.topics().add(fetched);
         return request;
+    }
+
+    /** Asks where the records of an earlier epoch end. */
+    OffsetForLeaderEpochRequest endOfEpoch(int leaderEpoch, int earlierEpoch) {
+        var asked = new OffsetForLeaderEpochRequest.OffsetForLeaderPartition()
+                .partition(partition)
+                .currentLeaderEpoch(leaderEpoch)
+                .leaderEpoch(earlierEpoch);
+        return new OffsetForLeaderEpochRequest()
+                .replicaId(-1)
+                .topics(List.of(new OffsetForLeaderEpochRequest.OffsetForLeaderTopic()
+                        .topic(topic)
+                        .partitions(List.of(asked))));
     }
 
     DeleteRecordsRequest deleteRecords(long offset) {
@@ -86,7 +107,7 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
     }
 
     private ProduceRequest produce(long nowMs, short acks, RecordBatchBuilder batch, List<String> values) {
-        values.forEach(value -> batch.append(nowMs, null, value.getBytes(StandardCharsets.UTF_8)));
+        format.append(batch, nowMs, values);
         return produce(acks, batch);
     }
 

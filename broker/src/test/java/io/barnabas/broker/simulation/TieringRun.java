@@ -33,7 +33,7 @@ final class TieringRun {
     private final List<WatchedTopic> topics = new ArrayList<>();
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<RepeatingReader> readers = new ArrayList<>();
-    private final TransactionHistory transactions = new TransactionHistory();
+    private final TransactionHistory transactions;
     private boolean hasTransactions;
     private boolean isLosing;
     private boolean isCalm;
@@ -64,6 +64,7 @@ final class TieringRun {
         boolean isDurable = events.chance(0.15);
         cluster = new SimulatedCluster(network, size, isDurable, Math.min(2, size), withDefaults(files));
         admin = new SimulatedAdmin(time, cluster);
+        transactions = new TransactionHistory(cluster);
         cluster.destroyed().listen(id -> true, offset -> tellClientsOfLoss());
         store.watch(this::count);
         time.drive(cluster);

@@ -1,5 +1,9 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.TopicIdPartition;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,14 +13,24 @@ import java.util.Set;
 
 /**
  * The transactions of all simulated producers, and the records that consumers with {@code read_committed} have read.
- * Checks that each transaction is visible as a whole or not at all.
+ * Checks that each transaction is visible as a whole or not at all, together with its offset.
  */
 final class TransactionHistory {
+    static final String STATE_TOPIC = "__transaction_state";
+
     private final List<Transaction> transactions = new ArrayList<>();
     private final Map<String, Transaction> byValue = new HashMap<>();
     private final Set<String> read = new HashSet<>();
     private final Set<String> whole = new HashSet<>();
+    private final Map<String, Long> fetchedOffsets = new TreeMap<>();
+    private final EventQueue events;
+    private final Losses losses;
     private boolean mayHaveLost;
+
+    TransactionHistory(SimulatedCluster cluster) {
+        events = cluster.events();
+        losses = cluster.losses();
+    }
 
     /** How a transaction ended, as far as its producer knows. */
     enum Outcome {
@@ -29,18 +43,25 @@ final class TransactionHistory {
     final class Transaction {
         private final String producer;
         private final int number;
+        private final long producerId;
+        private final long beganMs = events.nowMs();
+        private final Set<TopicIdPartition> partitions = new HashSet<>();
         private final Set<String> values = new HashSet<>();
+        /** When all its markers were certainly committed. */
+        private long finishedMs = Long.MAX_VALUE;
         /** −1 if it commits none. */
         private long offset = -1;
 
         private Outcome outcome = Outcome.UNKNOWN;
 
-        private Transaction(String producer, int number) {
+        private Transaction(String producer, long producerId, int number) {
+            this.producerId = producerId;
             this.producer = producer;
             this.number = number;
         }
 
-        void sent(String value) {
+        void sent(TopicIdPartition partition, String value) {
+            partitions.add(partition);
             values.add(value);
             byValue.put(value, this);
         }
@@ -54,7 +75,25 @@ final class TransactionHistory {
             this.outcome = outcome;
         }
 
+        private boolean isTouched() {
+            return mayHaveLost
+                    || losses.touch(
+                            id -> partitions.contains(id)
+                                    || id.topic().equals(STATE_TOPIC)
+                                    || (offset >= 0 && id.topic().equals(GroupHistory.TOPIC)),
+                            beganMs,
+                            finishedMs);
+        }
+
+        /** Precondition: all records are known. */
+        private boolean isCommitted() {
+            return outcome == Outcome.UNKNOWN ? whole.containsAll(values) : outcome == Outcome.COMMITTED;
+        }
+
         private void check() {
+            if (losses.excuse("transactions", isTouched())) {
+                return;
+            }
             long visible = values.stream().filter(whole::contains).count();
             boolean right =
                     switch (outcome) {
@@ -74,10 +113,42 @@ final class TransactionHistory {
         }
     }
 
-    Transaction begin(String producer, int number) {
-        var transaction = new Transaction(producer, number);
+    Transaction begin(String producer, long producerId, int number) {
+        var transaction = new Transaction(producer, producerId, number);
         transactions.add(transaction);
         return transaction;
+    }
+
+    /** Called when a coordinator has shown that it has finished the transactions of a producer before this one. */
+    void finishedBefore(String producer, int number) {
+        for (var transaction : transactions) {
+            if (transaction.producer.equals(producer) && transaction.number < number) {
+                transaction.finishedMs = Math.min(transaction.finishedMs, events.nowMs());
+            }
+        }
+    }
+
+    /** Whether the coordinator may have forgotten what it told a producer since this time. */
+    boolean mayHaveLostStateSince(long timeMs) {
+        return mayHaveLost || losses.excuse("producer epochs", losses.touchSince(Losses.inTopic(STATE_TOPIC), timeMs));
+    }
+
+    boolean knows(long producerId) {
+        return transactions.stream().anyMatch(transaction -> transaction.producerId == producerId);
+    }
+
+    /** Whether a transaction of this producer may hang, because its marker or its state is lost. */
+    boolean mayHang(long producerId) {
+        return transactions.stream()
+                .anyMatch(transaction -> transaction.producerId == producerId && transaction.isTouched());
+    }
+
+    /** The partitions with records of transactions that are checked. */
+    Set<TopicIdPartition> checkedPartitions() {
+        return transactions.stream()
+                .filter(transaction -> !transaction.isTouched())
+                .flatMap(transaction -> transaction.partitions.stream())
+                .collect(Collectors.toSet());
     }
 
     /** Called when a consumer has read a record. Records without a transaction are ignored. */
@@ -86,7 +157,7 @@ final class TransactionHistory {
             return;
         }
         read.add(value);
-        if (!mayHaveLost && byValue.get(value).outcome == Outcome.ABORTED) {
+        if (byValue.get(value).outcome == Outcome.ABORTED && !byValue.get(value).isTouched()) {
             throw new AssertionError("A consumer has read " + value + " of an aborted transaction");
         }
     }
@@ -100,21 +171,29 @@ final class TransactionHistory {
     void check() {
         transactions.forEach(Transaction::check);
         for (var value : read) {
-            if (!whole.contains(value)) {
+            if (!whole.contains(value) && !byValue.get(value).isTouched()) {
                 throw new AssertionError("A consumer has read " + value + ", which is not visible any more");
             }
         }
+        fetchedOffsets.forEach(this::checkOffset);
     }
 
     /** Called after the last event, with the offset that the transactions of a producer have committed; −1 for none. */
-    void checkOffset(String producer, long offset) {
-        var possible = new HashSet<>(Set.of(-1L));
+    void fetchedOffset(String producer, long offset) {
+        fetchedOffsets.put(producer, offset);
+    }
+
+    private void checkOffset(String producer, long offset) {
+        var earlier = new HashSet<>(Set.of(-1L));
+        var possible = new HashSet<>(earlier);
         for (var transaction : transactions) {
             if (transaction.producer.equals(producer) && transaction.offset >= 0) {
-                if (transaction.outcome == Outcome.COMMITTED) {
+                earlier.add(transaction.offset);
+                if (transaction.isTouched()) {
+                    // Compaction may have removed the offsets before a lost one.
+                    possible.addAll(earlier);
+                } else if (transaction.isCommitted()) {
                     possible.clear();
-                }
-                if (transaction.outcome != Outcome.ABORTED) {
                     possible.add(transaction.offset);
                 }
             }
@@ -125,7 +204,7 @@ final class TransactionHistory {
         }
     }
 
-    /** Called when records are lost by right. The coordinator may have forgotten transactions. */
+    /** Called when any record may be lost by right, of any partition. */
     void recordsLost() {
         mayHaveLost = true;
     }

@@ -74,7 +74,7 @@ final class TransactionalOffsetAudit extends SimulatedClient {
             var partition = answer.topics().get(0).partitions().get(0);
             // The last transaction may still be open.
             if (partition.errorCode() == ErrorCode.NONE.code()) {
-                history.checkOffset(group, partition.committedOffset());
+                history.fetchedOffset(group, partition.committedOffset());
                 done = true;
             }
         });

@@ -30,7 +30,6 @@ final class TransactionalProducer extends SimulatedClient {
 
     private static final int ADD_VERSION = 3;
 
-    private static final int TIMEOUT_MS = 10_000;
     private static final int MAX_RECORDS = 4;
     private static final long MAX_PAUSE_MS = 200;
 
@@ -39,6 +38,9 @@ final class TransactionalProducer extends SimulatedClient {
     private final int count;
     /** Whether the producer has an epoch of its own for each transaction (KIP-890). */
     private final boolean raisesEpoch;
+
+    private final int timeoutMs;
+    private final boolean leavesLastOpen;
 
     private final List<TransactionalWrite> writes = new ArrayList<>();
     /** The offset that the transaction commits; null if there is none. */
@@ -54,6 +56,10 @@ final class TransactionalProducer extends SimulatedClient {
     private boolean asked;
     private long producerId = -1;
     private short epoch;
+    /** When the producer asked for its highest epoch. */
+    private long epochAskedMs;
+
+    private long endAskedMs;
     /** The highest epoch that the producer has had, by producer id. */
     private final Map<Long, Short> highestEpochs = new HashMap<>();
 
@@ -73,6 +79,8 @@ final class TransactionalProducer extends SimulatedClient {
         this.targets = targets;
         this.count = count;
         this.raisesEpoch = events.chance(0.5);
+        this.leavesLastOpen = events.chance(0.3);
+        this.timeoutMs = (int) events.between(2_000, 10_000);
     }
 
     @Override
@@ -99,7 +107,7 @@ final class TransactionalProducer extends SimulatedClient {
             } else if (producerId < 0) {
                 initialize();
             } else if (transaction == null) {
-                transaction = history.begin(toString(), ++begun);
+                transaction = history.begin(toString(), producerId, ++begun);
                 write();
             } else if (!toAdd.isEmpty()) {
                 addPartitions();
@@ -108,6 +116,8 @@ final class TransactionalProducer extends SimulatedClient {
                     write();
                 } else if (wanted == Outcome.UNKNOWN && commit == null && events.chance(0.5)) {
                     commitOffset();
+                } else if (begun == count && leavesLastOpen) {
+                    startAgain();
                 } else {
                     end();
                 }
@@ -146,13 +156,15 @@ final class TransactionalProducer extends SimulatedClient {
         asked = true;
         var request = new InitProducerIdRequest()
                 .transactionalId(toString())
-                .transactionTimeoutMs(TIMEOUT_MS)
+                .transactionTimeoutMs(timeoutMs)
                 .producerId(-1)
                 .producerEpoch((short) -1);
+        long askedMs = events.nowMs();
         this.<InitProducerIdResponse>call(request, INIT_VERSION, response -> {
             asked = false;
             if (response.errorCode() == ErrorCode.NONE.code()) {
-                begin(response.producerId(), response.producerEpoch());
+                history.finishedBefore(toString(), begun + 1);
+                begin(response.producerId(), response.producerEpoch(), askedMs);
             } else {
                 moveOn(ErrorCode.of(response.errorCode()));
             }
@@ -163,10 +175,10 @@ final class TransactionalProducer extends SimulatedClient {
      * If a coordinator has lost the last epoch in a power failure, it returns an old one. The leaders would take the first
      * batches for those that they have already, so the producer asks for another epoch.
      */
-    private void begin(long producerId, short epoch) {
+    private void begin(long producerId, short epoch, long askedMs) {
         var highest = highestEpochs.put(producerId, epoch);
         if (highest != null && highest >= epoch) {
-            if (!history.mayHaveLost()) {
+            if (!history.mayHaveLostStateSince(epochAskedMs)) {
                 throw new AssertionError(this + " got epoch " + epoch + " after epoch " + highest);
             }
             highestEpochs.put(producerId, highest);
@@ -175,6 +187,7 @@ final class TransactionalProducer extends SimulatedClient {
         }
         this.producerId = producerId;
         this.epoch = epoch;
+        epochAskedMs = askedMs;
         nextSequences.clear();
     }
 
@@ -236,11 +249,11 @@ final class TransactionalProducer extends SimulatedClient {
             records += size;
             values.forEach(value -> {
                 target.history().sent(value, true);
-                transaction.sent(value);
+                transaction.sent(target.id(), value);
             });
             int sequence = nextSequences.merge(target, size, Integer::sum) - size;
             var write = new TransactionalWrite(
-                    cluster, target, toString(), producerId, epoch, sequence, values, raisesEpoch);
+                    cluster, target, toString(), producerId, epoch, sequence, values, raisesEpoch, epochAskedMs);
             // A leader that is cut off would not know the earlier records of the transaction.
             write.knowLeaderEpoch(writes.stream()
                     .filter(earlier -> earlier.target == target)
@@ -262,6 +275,7 @@ final class TransactionalProducer extends SimulatedClient {
     private void end() {
         if (wanted == Outcome.UNKNOWN) {
             wanted = events.chance(0.7) ? Outcome.COMMITTED : Outcome.ABORTED;
+            endAskedMs = events.nowMs();
         }
         asked = true;
         var request = new EndTxnRequest()
@@ -273,11 +287,12 @@ final class TransactionalProducer extends SimulatedClient {
             asked = false;
             var error = ErrorCode.of(response.errorCode());
             if (error == ErrorCode.NONE) {
+                history.finishedBefore(toString(), begun);
                 transaction.ended(wanted);
                 transaction = null;
                 forgetWrites();
                 if (raisesEpoch) {
-                    begin(response.producerId(), response.producerEpoch());
+                    begin(response.producerId(), response.producerEpoch(), endAskedMs);
                 }
             } else {
                 moveOn(error);

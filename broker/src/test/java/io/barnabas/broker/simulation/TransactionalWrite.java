@@ -17,6 +17,7 @@ final class TransactionalWrite extends PartitionClient {
     private final int sequence;
     private final List<String> values;
     private final int version;
+    private final long epochSinceMs;
     private boolean asked;
     private boolean accepted;
     private boolean refused;
@@ -30,13 +31,15 @@ final class TransactionalWrite extends PartitionClient {
             short epoch,
             int sequence,
             List<String> values,
-            boolean raisesEpoch) {
+            boolean raisesEpoch,
+            long epochSinceMs) {
         super(cluster, transactionalId + " in " + target.history(), target);
         this.transactionalId = transactionalId;
         this.producerId = producerId;
         this.epoch = epoch;
         this.sequence = sequence;
         this.values = values;
+        this.epochSinceMs = epochSinceMs;
         this.version = raisesEpoch ? Target.PRODUCE_VERSION : OLD_VERSION;
     }
 
@@ -66,28 +69,27 @@ final class TransactionalWrite extends PartitionClient {
         if (!asked) {
             asked = true;
             var request = target.produce(events.nowMs(), transactionalId, producerId, epoch, sequence, values);
+            var leader = view();
             this.<ProduceResponse>call(request, version, response -> {
                 asked = false;
-                answered(response.responses().get(0).partitionResponses().get(0));
+                answered(leader, response.responses().get(0).partitionResponses().get(0));
                 stepWithin(MAX_PAUSE_MS);
             });
         }
     }
 
-    private void answered(ProduceResponse.PartitionProduceResponse part) {
+    private void answered(ReplicaView leader, ProduceResponse.PartitionProduceResponse part) {
         var error = ErrorCode.of(part.errorCode());
         if (error == ErrorCode.NONE) {
             accepted = true;
-            for (int i = 0; i < values.size(); i++) {
-                target.history().acknowledged(values.get(i), part.baseOffset() < 0 ? -1 : part.baseOffset() + i);
-            }
+            target.history().committed(leader, values, part.baseOffset());
             return;
         }
         log(error + " for " + values);
         moveOn(error);
         boolean isForgotten = error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || error == ErrorCode.UNKNOWN_PRODUCER_ID;
         if (isForgotten && !abandoned) {
-            target.history().check(target.history().mayHaveLost(), "has forgotten " + this);
+            target.history().forgotten(toString(), values, epochSinceMs, List.of());
         }
         refused = isForgotten || TransactionalProducer.endsTransaction(error);
     }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.function.Predicate;
+
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -26,6 +28,7 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
     private final Thread simulation = Thread.currentThread();
     private Throwable first;
     private Consumer<String> lines = line -> {};
+    private Predicate<LogRecord> isUnexpected = entry -> entry.getThrown() != null;
 
     /** @param quiet whether to write no log */
     UnexpectedFailures(boolean quiet) {
@@ -44,6 +47,11 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
         lines = events::log;
     }
 
+    /** From now on, also an error without an exception is a failure, unless a fault explains it. */
+    void allowOnly(Predicate<LogRecord> isExplained) {
+        isUnexpected = isExplained.negate();
+    }
+
     @Override
     public void publish(LogRecord entry) {
         if (Thread.currentThread() == simulation) {
@@ -51,9 +59,9 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
         }
         if (Thread.currentThread() == simulation
                 && entry.getLevel() == Level.SEVERE
-                && entry.getThrown() != null
                 && first == null
-                && !SimulatedDisk.isSimulated(entry.getThrown())) {
+                && (entry.getThrown() == null || !SimulatedDisk.isSimulated(entry.getThrown()))
+                && isUnexpected.test(entry)) {
             first = new AssertionError(entry.getMessage(), entry.getThrown());
         }
     }

@@ -52,6 +52,7 @@ final class UploadedRecords {
     private final List<Runnable> checks = new ArrayList<>();
     private List<Upload> chain = List.of();
     private TierPointer pointer = TierPointer.NONE;
+    private MetadataImage followed;
     private long highestEnd;
     private int leastLeaderEpoch;
     private long highestStart;
@@ -148,6 +149,10 @@ final class UploadedRecords {
     @SuppressWarnings("ReferenceEquality") // This runs after each event, and most leave the same object.
     private void follow() {
         var image = cluster.newestImage();
+        if (image == followed) {
+            return;
+        }
+        followed = image;
         var next = image.tiers().pointer(target.topicId(), target.partition());
         if (next == pointer || next.equals(pointer) || next.outdated() || isFromBackup(image)) {
             return;
@@ -271,7 +276,7 @@ final class UploadedRecords {
             throw failure("has uploaded " + here + " where it had uploaded " + before);
         }
         var committed = cluster.committed().of(target.id()).get(batch.baseOffset());
-        if (!target.history().mayHaveLost()
+        if (!target.history().mayHaveLost(batch.nextOffset(), here.leaderEpoch)
                 && batch.baseOffset() >= inheritedEnd
                 && (committed == null
                         || !isSame(here, committed.nextOffset(), committed.leaderEpoch(), committed.crc()))) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.function.LongPredicate;
+
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,7 +25,7 @@ final class WriteLedger {
     /** The offsets of DeleteRecords requests, by their time. */
     private final NavigableMap<Long, Long> purges = new TreeMap<>(Map.of(0L, 0L));
 
-    private final BooleanSupplier isLosing;
+    private final LongPredicate isTouchedSince;
 
     /** @param input the position in its source from which the application has made this record */
     record Write(long offset, TopicClient.KeyValue record, long input, long sentMs, long acknowledgedMs) {}
@@ -33,7 +35,7 @@ final class WriteLedger {
         this.topic = topic;
         this.configs = configs;
         Predicate<TopicIdPartition> isOwn = id -> id.topicPartition().topic().equals(topic);
-        isLosing = () -> cluster.destroyed().isUnsettled(isOwn);
+        isTouchedSince = timeMs -> cluster.losses().excuse("acknowledgements", cluster.losses().touchSince(isOwn, timeMs));
         cluster.destroyed().listen(isOwn, this::lostFrom);
     }
 
@@ -54,6 +56,15 @@ final class WriteLedger {
         writes.tailMap(offset).clear();
     }
 
+    void forgetUnless(Predicate<Write> isSpared) {
+        writes.values().retainAll(writes.values().stream().filter(isSpared).toList());
+    }
+
+    /** The offset after the last record that was acknowledged and is not lost. */
+    long end() {
+        return writes.isEmpty() ? -1 : writes.lastKey() + 1;
+    }
+
     /** The record is sent, and is not of a transaction that will be aborted. */
     void allow(TopicClient.KeyValue record) {
         readable.add(record);
@@ -65,7 +76,7 @@ final class WriteLedger {
 
     void acknowledged(long offset, TopicClient.KeyValue record, long input, long sentMs) {
         events.log(topic + " has " + record + " at " + offset);
-        if (!isLosing.getAsBoolean()) {
+        if (!isTouchedSince.test(sentMs)) {
             writes.put(offset, new Write(offset, record, input, sentMs, events.nowMs()));
         }
     }

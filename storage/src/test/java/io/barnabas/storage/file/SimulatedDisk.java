@@ -81,6 +81,7 @@ public final class SimulatedDisk implements Disk {
     private final DirectoryNode root;
     private final Set<Path> locks = new HashSet<>();
     private volatile BiPredicate<String, Path> failing = (operation, path) -> false;
+    private volatile BiConsumer<String, Path> watcher = (operation, path) -> {};
     private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
     private Comparator<String> nameOrder;
     private volatile boolean crashed;
@@ -117,6 +118,11 @@ public final class SimulatedDisk implements Disk {
      */
     public void failWhen(BiPredicate<String, Path> operationAndPath) {
         failing = operationAndPath;
+    }
+
+    /** Calls back before each operation, with the names of {@link #failWhen}. If it ends the process, that fails. */
+    public void beforeEachOperation(BiConsumer<String, Path> operationAndPath) {
+        watcher = operationAndPath;
     }
 
     /** Simulates a power loss. Returns the disk as the next start finds it; this object can no longer be used. */
@@ -180,6 +186,9 @@ public final class SimulatedDisk implements Disk {
     }
 
     void check(String operation, Path path) throws IOException {
+        if (!crashed) {
+            watcher.accept(operation, path);
+        }
         if (crashed) {
             throw new IOException(CRASHED);
         }

@@ -32,9 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class MetadataFollower {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
     private static final int NOBODY = -1;
-    private static final int WAIT_MS = 2_000;
+    private static final int MIN_WAIT_MS = 250;
+    private static final int MAX_WAIT_MS = 2_000;
     /** The timeout of a request. It is long, because a controller may wait for new metadata before it responds. */
-    private static final long SILENCE_MS = 2 * WAIT_MS;
+    private static final long MAX_SILENCE_MS = 2 * MAX_WAIT_MS;
 
     private static final long RETRY_MS = 100;
 
@@ -47,6 +48,7 @@ public final class MetadataFollower {
     private final Timer timer;
     private final Consumer<Throwable> onFatal;
     private final BooleanSupplier isNeeded;
+    private final int waitMs;
     private volatile int leaderId = NOBODY;
 
     // These fields are used only by tasks on {@code thread}.
@@ -70,6 +72,8 @@ public final class MetadataFollower {
      *     long ones
      * @param metadata receives the committed batches
      * @param thread runs one task at a time
+     * @param heartbeatMs {@code broker.heartbeat.interval.ms}. A broker learns of a new controller only from here, so it
+     *     must leave a silent one before its session ends
      * @param isNeeded whether this node has to fetch the metadata. It is false while the quorum's leader sends it to
      *     this node
      * @param onFatal called once if a change cannot be applied, or the active controller has another history. The node
@@ -83,6 +87,7 @@ public final class MetadataFollower {
             CommittedMetadata metadata,
             Executor thread,
             Timer timer,
+            long heartbeatMs,
             BooleanSupplier isNeeded,
             Consumer<Throwable> onFatal) {
         this.nodeId = nodeId;
@@ -92,6 +97,7 @@ public final class MetadataFollower {
         this.metadata = metadata;
         this.thread = thread;
         this.timer = timer;
+        this.waitMs = (int) Math.max(MIN_WAIT_MS, Math.min(MAX_WAIT_MS, heartbeatMs));
         this.isNeeded = isNeeded;
         this.onFatal = onFatal;
         this.turns = nodeId;
@@ -136,8 +142,10 @@ public final class MetadataFollower {
                 .snapshotIndex(snapshotIndex)
                 .snapshotPieces(pieces.size())
                 .leaderTerm(leaderTerm)
-                .maxWaitMs(WAIT_MS);
-        peers.<MetadataFeedResponse>send(controller, Lane.BULK, request, SILENCE_MS)
+                .maxWaitMs(waitMs);
+        // A slow link must still get its metadata, so the next try has the long timeout, like the rest of a snapshot.
+        long silenceMs = failures == 0 && pieces.isEmpty() ? 2L * waitMs : MAX_SILENCE_MS;
+        peers.<MetadataFeedResponse>send(controller, Lane.BULK, request, silenceMs)
                 .whenComplete((response, failure) -> run(() -> answered(controller, response, failure)));
     }
 

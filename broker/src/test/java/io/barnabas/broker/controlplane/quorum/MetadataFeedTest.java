@@ -55,7 +55,7 @@ class MetadataFeedTest {
             new TreeMap<>(),
             followed::image);
     private final MetadataFollower follower = new MetadataFollower(
-            4, CLUSTER, new Network(), addresses, followed, Runnable::run, timer, () -> true, failure -> {
+            4, CLUSTER, new Network(), addresses, followed, Runnable::run, timer, 2_000, () -> true, failure -> {
                 throw new AssertionError(failure);
             });
 

@@ -1,0 +1,46 @@
+package io.barnabas.broker.simulation;
+
+import io.barnabas.broker.client.consumer.AbortedTransactions;
+import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.record.RecordBatches;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * What a consumer gets from one response.
+ *
+ * @param firstEpoch that of the first batch; −1 without batches
+ * @param ids of the records that reach the application, by their offsets
+ */
+record FetchedRecords(
+        long fromOffset,
+        long nextOffset,
+        int firstEpoch,
+        int lastEpoch,
+        boolean readsCommitted,
+        NavigableMap<Long, String> ids) {
+
+    static FetchedRecords of(FetchResponse.PartitionData part, long fromOffset, boolean readsCommitted) {
+        var aborted = new AbortedTransactions(readsCommitted ? part.abortedTransactions() : null);
+        var ids = new TreeMap<Long, String>();
+        long next = fromOffset;
+        int firstEpoch = -1;
+        int lastEpoch = -1;
+        for (var batch : new RecordBatches(part.records().buffer())) {
+            if (!batch.crcIsValid()) {
+                throw new AssertionError("A consumer got a damaged batch at " + batch.baseOffset());
+            }
+            if (!aborted.hides(batch) && !batch.isControl()) {
+                batch.records().forEach(record -> ids.put(record.offset(), RecordFormat.idOf(record)));
+            }
+            next = Math.max(next, batch.nextOffset());
+            lastEpoch = batch.partitionLeaderEpoch();
+            firstEpoch = firstEpoch < 0 ? lastEpoch : firstEpoch;
+        }
+        return new FetchedRecords(fromOffset, next, firstEpoch, lastEpoch, readsCommitted, ids.tailMap(fromOffset, true));
+    }
+
+    boolean isEmpty() {
+        return nextOffset == fromOffset;
+    }
+}

@@ -1,0 +1,31 @@
+package io.barnabas.broker.simulation;
+
+import io.barnabas.protocol.message.ApiKey;
+import java.nio.file.Path;
+
+/** Sees the work of a cluster while it is under way, so that a fault can hit it. */
+interface WorkWatcher {
+    WorkWatcher NONE = new WorkWatcher() {};
+
+    /** A request is about to be sent. */
+    default void request(ClientConnection connection, ApiKey api, int version) {}
+
+    /** A node is about to use its disk. It may {@link SimulatedMachine#halt} now. */
+    default void diskOperation(SimulatedMachine machine, String operation, Path path) {}
+
+    default WorkWatcher and(WorkWatcher other) {
+        return new WorkWatcher() {
+            @Override
+            public void request(ClientConnection connection, ApiKey api, int version) {
+                WorkWatcher.this.request(connection, api, version);
+                other.request(connection, api, version);
+            }
+
+            @Override
+            public void diskOperation(SimulatedMachine machine, String operation, Path path) {
+                WorkWatcher.this.diskOperation(machine, operation, path);
+                other.diskOperation(machine, operation, path);
+            }
+        };
+    }
+}
