@@ -105,6 +105,16 @@ class RecoveryReportTest {
     }
 
     @Test
+    void theLogEndsWhereASegmentHasLostWholeBatches() throws IOException {
+        write();
+        var bytes = Files.readAllBytes(segment(3));
+        Files.write(segment(3), Arrays.copyOf(bytes, bytes.length / 3));
+        try (var store = StoredLogs.open(new RealDisk(), LogConfig.DEFAULTS, directory)) {
+            assertEquals(4, StoredLogs.log(store, 0).view().logEndOffset());
+        }
+    }
+
+    @Test
     void onlyAMissingOrDamagedIndexIsRebuilt() throws IOException {
         var config = LogConfig.builder().segmentBytes(220).indexIntervalBytes(0).build();
         var store = StoredLogs.open(new RealDisk(), config, directory);

@@ -320,6 +320,16 @@ class TransactionShardTest {
     }
 
     @Test
+    void aTransactionThatTheCoordinatorHasAbortedCannotBeCommitted() {
+        var producer = producer();
+        add(producer, P0);
+        pass(TIMEOUT_MS + CHECK_MS);
+        written(due.get(0), P0);
+        assertEquals("CompleteAbort", state());
+        assertEquals(ErrorCode.INVALID_TXN_STATE, ended(end(producer, true)));
+    }
+
+    @Test
     void withoutProducerIdsAnExhaustedTransactionStaysOpen() {
         var producer = producer();
         while (producer.producerEpoch() < TransactionalId.LAST_USABLE_EPOCH) {
