@@ -43,6 +43,21 @@ class RebalanceTest {
     }
 
     @Test
+    void aLateSyncBeginsANewSession() {
+        var a = driver.joinNew("range");
+        var b = driver.joinNew("range");
+        driver.pass(INITIAL_DELAY_MS);
+        var leader = a.joined().memberId();
+        var follower = b.joined().memberId();
+        driver.pass(SESSION_MS * 2 / 3);
+        driver.sync(leader, 1, leader, "l", follower, "f");
+        assertArrayEquals(bytes("f"), driver.sync(follower, 1).synced().assignment());
+
+        driver.pass(SESSION_MS * 2 / 3);
+        assertEquals(ErrorCode.NONE, driver.heartbeat(follower, 1).error());
+    }
+
+    @Test
     void aMemberWithoutAssignmentGetsAnEmptyOne() {
         var a = driver.joinNew("range");
         var b = driver.joinNew("range");

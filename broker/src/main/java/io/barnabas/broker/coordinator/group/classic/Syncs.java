@@ -61,6 +61,8 @@ public final class Syncs {
             }
             case STABLE -> {
                 noLongerMissing(group, member);
+                // The response to its join may have waited for the log during most of its session.
+                group.startSession(member, builder);
                 builder.reply(pending, assigned(group, member));
             }
             case EMPTY -> throw new IllegalStateException("Group " + group.id() + " is empty but has " + member);
