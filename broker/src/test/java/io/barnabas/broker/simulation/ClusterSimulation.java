@@ -256,7 +256,7 @@ class ClusterSimulation {
             if (shares) {
                 share(new SharedTopic(cluster, written, lockMs.get(topic)));
             }
-            begin(new ConfigChanger(cluster, topic, (int) events.between(0, 4)));
+            begin(new ConfigChanger(cluster, topic, (int) events.between(0, 4), 200));
             if (cluster.size() > 1) {
                 begin(new Reassigner(cluster, topic, (int) events.between(0, 3)));
                 begin(new Elector(cluster, topic, (int) events.between(0, 3)));

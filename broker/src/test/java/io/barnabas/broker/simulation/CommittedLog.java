@@ -69,7 +69,7 @@ final class CommittedLog {
         for (var record : open) {
             if (record.producerId == marker.producerId && record.offset < marker.offset) {
                 record.state = commits ? LoggedRecord.State.VISIBLE : LoggedRecord.State.ABORTED;
-                record.endedAt = marker.offset;
+                record.marker = marker;
             }
         }
         open.removeIf(record -> record.state != LoggedRecord.State.OPEN);
@@ -77,7 +77,7 @@ final class CommittedLog {
 
     private void lostFrom(long offset) {
         for (var record : records.values()) {
-            boolean isInDoubt = record.state == LoggedRecord.State.OPEN || record.endedAt >= offset;
+            boolean isInDoubt = record.state == LoggedRecord.State.OPEN || (record.marker != null && record.marker.offset >= offset);
             if (record.id != null && (record.offset >= offset || isInDoubt)) {
                 withKeyOf(record).forEach(other -> other.mayBeReplaced |= other.offset < record.offset);
                 record.state = LoggedRecord.State.IN_DOUBT;

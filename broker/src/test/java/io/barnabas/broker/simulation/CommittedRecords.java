@@ -94,7 +94,9 @@ final class CommittedRecords {
     /** No replica that may lead has the records from the first offset on, and no object has those from the second on. */
     void destroyed(TopicIdPartition id, long endOnDisks, long endInStore, int leaderEpoch) {
         long offset = Math.max(endOnDisks, endInStore);
-        var tail = of(id).tailMap(offset, true);
+        // The store may end within a batch, at the start of the log.
+        var cut = of(id).floorEntry(offset);
+        var tail = of(id).tailMap(cut != null && cut.getValue().nextOffset > offset ? cut.getKey() : offset, true);
         long fromMs = tail.values().stream().mapToLong(Batch::committedMs).min().orElse(events.nowMs());
         losses.add(id, offset, Math.max(0, end(id) - offset), leaderEpoch, fromMs);
         tail.clear();

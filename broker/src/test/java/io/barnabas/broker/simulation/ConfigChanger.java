@@ -9,8 +9,12 @@ final class ConfigChanger extends TopicChanger {
     static final byte TOPIC = 2;
     private static final long MAX_PAUSE_MS = 3_000;
 
-    ConfigChanger(SimulatedCluster cluster, String topic, int changes) {
+    private final int maxBatchBytes;
+
+    /** A segment must hold the largest batch. */
+    ConfigChanger(SimulatedCluster cluster, String topic, int changes, int maxBatchBytes) {
         super(cluster, "configs", topic, changes, MAX_PAUSE_MS);
+        this.maxBatchBytes = maxBatchBytes;
     }
 
     @Override
@@ -21,7 +25,7 @@ final class ConfigChanger extends TopicChanger {
         resource.configs()
                 .add(
                         switch (events.random().nextInt(4)) {
-                            case 0 -> config("internal.segment.bytes", events.between(200, 5_000));
+                            case 0 -> config("internal.segment.bytes", events.between(maxBatchBytes, 5_000));
                             case 1 -> config("segment.ms", events.between(100, 5_000));
                             case 2 -> config("flush.messages", events.between(1, 100));
                             default -> config("index.interval.bytes", events.between(0, 500));

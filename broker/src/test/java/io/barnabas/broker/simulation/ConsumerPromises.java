@@ -10,6 +10,7 @@ import java.util.List;
  *       tombstones.
  *   <li>With {@code read_committed}, it has no record of an open or aborted transaction.
  *   <li>A consumer that has read a value has {@code delete.retention.ms} to reach its tombstone, at any in-sync replica.
+ *       No record outlasts the marker of its transaction.
  *   <li>The end of the log never falls, also not with a new leader, and a search by time skips no record.
  * </ul>
  */
@@ -40,7 +41,14 @@ final class ConsumerPromises {
                 throw history.failure("shows " + id + " at " + offset + ", where it has committed " + record);
             }
         });
-        for (var record : log.between(fetched.fromOffset(), fetched.nextOffset())) {
+        var records = log.between(fetched.fromOffset(), fetched.nextOffset());
+        for (var record : records) {
+            if (record.state == LoggedRecord.State.MARKER && !fetched.markers().contains(record.offset)) {
+                history.check(log.rules().isCompacted(), "lacks the marker at " + record.offset);
+                noteMissed(view, record);
+            }
+        }
+        for (var record : records) {
             if (record.state != LoggedRecord.State.MARKER) {
                 check(view, record, fetched.ids().containsKey(record.offset), fetched.readsCommitted());
             }
@@ -59,13 +67,29 @@ final class ConsumerPromises {
             throw history.failure("lacks " + record + " in a response from " + view);
         }
         hasSeenCompaction |= !isShown;
-        if (log.rules().isCompacted() && view.isInSync() && view.isNewest() && state == LoggedRecord.State.VISIBLE) {
+        if (!log.rules().isCompacted() || !isCurrent(view) || state == LoggedRecord.State.IN_DOUBT) {
+            return;
+        }
+        if (isShown && record.marker != null && view.timeMs() > record.marker.missedMs) {
+            throw history.failure("has removed the marker at " + record.marker.offset + ", and still shows " + record);
+        }
+        if (state == LoggedRecord.State.VISIBLE) {
             if (isShown) {
                 record.shownMs = Math.max(record.shownMs, view.timeMs());
             } else {
-                record.missedMs = Math.min(record.missedMs, log.cluster().events().nowMs());
+                noteMissed(view, record);
             }
             checkTombstone(log.withKeyOf(record));
+        }
+    }
+
+    private static boolean isCurrent(ReplicaView view) {
+        return view.isInSync() && view.isNewest();
+    }
+
+    private void noteMissed(ReplicaView view, LoggedRecord record) {
+        if (isCurrent(view)) {
+            record.missedMs = Math.min(record.missedMs, log.cluster().events().nowMs());
         }
     }
 
@@ -100,6 +124,13 @@ final class ConsumerPromises {
         history.check(
                 offset <= log.end() || losses.mayInclude(log.id(), offset, -1),
                 "names the end " + offset + ", but has committed only " + log.end());
+    }
+
+    /** Likewise for the end of the leader's own epoch, which may lie above the high watermark. */
+    void checkEndOfEpoch(ReplicaView view, long committedEnd, long offset) {
+        history.check(
+                !view.isOfNewestLeader() || !log.spares(view, Long.MAX_VALUE) || offset >= committedEnd,
+                "says that its epoch ends at " + offset + ", below the committed " + committedEnd);
     }
 
     /** Likewise for the first offset with at least this timestamp, which is −1 if there is none. */

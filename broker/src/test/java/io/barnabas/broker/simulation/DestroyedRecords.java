@@ -34,6 +34,7 @@ final class DestroyedRecords {
     private final List<Listener> listeners = new ArrayList<>();
     private final List<ChangeListener> changeListeners = new ArrayList<>();
     private final Set<String> uncleanTopics = new HashSet<>();
+    private final Set<TopicIdPartition> uncleanOnce = new HashSet<>();
     /** Topics whose own min.insync.replicas was 1, as a job sets it for internal topics with two replicas. */
     private final Set<Uuid> topicsWithOneCopy = new HashSet<>();
     /** The metadata index at which each node's disk was last damaged. */
@@ -44,6 +45,7 @@ final class DestroyedRecords {
     private final Map<Replica, Integer> removedAt = new HashMap<>();
 
     private MetadataImage image = MetadataImage.EMPTY;
+    private MetadataImage previous = MetadataImage.EMPTY;
 
     private record Listener(Predicate<TopicIdPartition> partitions, LongConsumer lostFrom) {}
 
@@ -66,6 +68,16 @@ final class DestroyedRecords {
 
     void onChange(ChangeListener listener) {
         changeListeners.add(listener);
+    }
+
+    /** The metadata before the change that the listeners see. */
+    MetadataImage previous() {
+        return previous;
+    }
+
+    /** For the next election only. */
+    void allowUncleanElection(TopicIdPartition id) {
+        uncleanOnce.add(id);
     }
 
     void allowUncleanElections(String topic) {
@@ -174,6 +186,7 @@ final class DestroyedRecords {
 
     private void advance(MetadataImage next) {
         var before = partitions(image);
+        previous = image;
         image = next;
         next.topics().all().stream()
                 .filter(topic -> "1"
@@ -197,7 +210,7 @@ final class DestroyedRecords {
         if (now.recovering()
                 && now.leader() >= 0
                 && now.leader() != was.leader()
-                && uncleanTopics.contains(id.topicPartition().topic())) {
+                && (uncleanOnce.remove(id) || uncleanTopics.contains(id.topicPartition().topic()))) {
             forgetRemovals();
             acceptUncleanElection(id, now);
         }

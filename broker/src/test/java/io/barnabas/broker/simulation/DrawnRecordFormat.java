@@ -14,6 +14,8 @@ final class DrawnRecordFormat implements RecordFormat {
     /** How much older than its request a record may be. */
     static final long MAX_AGE_MS = 200;
 
+    static final int MAX_BATCH_BYTES = 2_000;
+
     private static final int KEYS_IN_USE = 4;
     private static final int RECORDS_FOR_A_NEW_KEY = 4;
 

@@ -13,7 +13,7 @@ record DrawnTopic(String name, int partitions, int replicas, Map<String, String>
         boolean isCompacted = recipe.has(Ingredient.COMPACTION) && events.chance(0.85);
         boolean expires = recipe.has(Ingredient.DELETIONS) && events.chance(0.4);
         long retentionMs = expires ? settings.maxSkewMs + events.between(2_000, 10_000) : TopicRules.FOR_EVER;
-        configs.put("internal.segment.bytes", Long.toString(events.between(2_000, 5_000)));
+        configs.put("internal.segment.bytes", Long.toString(events.between(DrawnRecordFormat.MAX_BATCH_BYTES, 5_000)));
         configs.put("segment.ms", Long.toString(events.oneOf(List.of(300, 1_000, 4_000))));
         if (isCompacted) {
             boolean deletes = expires || (recipe.has(Ingredient.DELETIONS) && events.chance(0.5));

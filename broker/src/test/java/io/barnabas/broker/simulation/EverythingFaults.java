@@ -14,6 +14,9 @@ final class EverythingFaults {
     private static final long MAX_OWN_MS = 8_000;
 
     private static final long MAX_BURST_MS = 30;
+    /** Longer than a node repeats a request to the controller. */
+    private static final long BEYOND_TIMEOUTS_MS = 38_000;
+
     private static final long MAX_ALONE_MS = 200;
     private static final long DISK_BYTES = 1L << 40;
 
@@ -183,7 +186,7 @@ final class EverythingFaults {
         if (cluster.size() > 4 && events.chance(0.5)) {
             minority.add((int) events.between(BrokerFates.VOTERS + 1, cluster.size()));
         }
-        long ms = events.between(0, events.chance(0.8) ? 2 * SHORT_MS : longMs);
+        long ms = events.chance(0.03) ? BEYOND_TIMEOUTS_MS : events.between(0, events.chance(0.8) ? 2 * SHORT_MS : longMs);
         events.log("network: the nodes " + minority + " are cut off for " + ms + " ms");
         for (int inside : minority) {
             for (int outside = 1; outside <= cluster.size(); outside++) {
@@ -251,7 +254,13 @@ final class EverythingFaults {
     private void restart(SimulatedMachine machine) {
         if (machine.node().isServing() && !machine.isStopping()) {
             recipe.arose(Ingredient.RESTARTS);
-            machine.stop(() -> startLater(machine, events.chance(0.35) ? longMs : SHORT_MS));
+            machine.stop(() -> {
+                if (recipe.has(Ingredient.LOST_DISKS) && events.chance(0.3)) {
+                    // The usual way to replace a disk. The others still say that the node has stopped cleanly.
+                    recipe.later(0, () -> hit(machine, Crash.NEW_DIRECTORY));
+                }
+                startLater(machine, events.chance(0.35) ? longMs : SHORT_MS);
+            });
         }
     }
 

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -15,6 +18,7 @@ final class EverythingOperator {
     private final EventQueue events;
     private final Recipe recipe;
     private final Clients clients;
+    private final Set<TopicIdPartition> disputed = new HashSet<>();
     private long seenIndex;
 
     EverythingOperator(SimulatedCluster cluster, Recipe recipe, Clients clients) {
@@ -38,20 +42,30 @@ final class EverythingOperator {
                 () -> clients.begin(SingleRequest.limitClients(cluster, events.between(1_000, 4_000))));
         recipe.plan(Ingredient.CHANGED_CONFIGS, 1, () -> {
             recipe.arose(Ingredient.CHANGED_CONFIGS);
-            clients.begin(new ConfigChanger(cluster, EverythingLoad.EVENTS, 3));
+            clients.begin(new ConfigChanger(cluster, EverythingLoad.EVENTS, 3, DrawnRecordFormat.MAX_BATCH_BYTES));
         });
         recipe.plan(
                 Ingredient.CHANGED_CONFIGS,
                 3,
                 () -> configure(anyTopic(), "min.insync.replicas", events.between(minInsyncReplicas, 3)));
-        if (cluster.network().initialLevels().getOrDefault("eligible.leader.replicas.version", (short) 0) > 0) {
-            // This must be refused, because the controller would count on copies that the broker does not make.
-            recipe.plan(
-                    Ingredient.CHANGED_CONFIGS,
-                    1,
-                    () -> clients.begin(SingleRequest.configureBroker(cluster, cluster.any().nodeId(), "min.insync.replicas", "1")));
+        if (recipe.has(Ingredient.CHANGED_CONFIGS)) {
+            cluster.destroyed().onChange((image, id, was, now) -> {
+                if (was.elr().isEmpty() && !now.elr().isEmpty() && now.leader() >= 0 && !recipe.isOver()) {
+                    lowerMinInsyncReplicas(id.topic(), now.leader());
+                }
+            });
         }
         recipe.plan(Ingredient.UNCLEAN_ELECTIONS, 1, this::allowUncleanElections);
+    }
+
+    /** What an operator does when a topic refuses writes. For one broker it must fail, because the controller counts on it. */
+    private void lowerMinInsyncReplicas(String topic, int leader) {
+        if (topic.equals(EverythingLoad.EVENTS) && events.chance(0.3)) {
+            clients.begin(
+                    events.chance(0.5)
+                            ? SingleRequest.configure(cluster, topic, "min.insync.replicas", "1")
+                            : SingleRequest.configureBroker(cluster, leader, "min.insync.replicas", "1"));
+        }
     }
 
     private void allowUncleanElections() {
@@ -126,6 +140,41 @@ final class EverythingOperator {
                         .forEach(nodeId -> moveAway(id, partition, nodeId));
             }
         });
+    }
+
+    /**
+     * Runs {@code barnabas cluster elect} for a partition whose replicas are all back and contradict each other, so that
+     * the controller must not choose (decision 19 of raft-metadata). Called at intervals after the faults.
+     */
+    void settleDisputes() {
+        var before = Set.copyOf(disputed);
+        disputed.clear();
+        DestroyedRecords.partitions(cluster.newestImage()).forEach((id, partition) -> {
+            if (partition.isr().isEmpty() && partition.elr().isEmpty() && haveContradictingLogs(id, partition)) {
+                disputed.add(id);
+                if (cluster.losses().excuse("elections by the operator", before.contains(id))) {
+                    cluster.destroyed().allowUncleanElection(id);
+                    clients.begin(SingleRequest.electUncleanly(cluster, id.topicPartition()));
+                }
+            }
+        });
+    }
+
+    private boolean haveContradictingLogs(TopicIdPartition id, PartitionImage partition) {
+        var logs = partition.replicas().stream()
+                .map(nodeId -> cluster.machine(nodeId).node())
+                .filter(SimulatedNode::isServing)
+                .flatMap(node -> Stream.ofNullable(node.partition(id.topicPartition())))
+                .map(replica -> replica.log())
+                .toList();
+        return logs.size() == partition.replicas().size()
+                && logs.stream().anyMatch(one -> {
+                    long last = one.view().logEndOffset() - 1;
+                    return logs.stream()
+                            .filter(other -> other.view().logEndOffset() > last)
+                            .flatMapToInt(other -> other.epochAt(last).stream())
+                            .anyMatch(epoch -> epoch != one.epochAt(last).orElse(epoch));
+                }) ;
     }
 
     private void noteMoves() {

@@ -74,12 +74,17 @@ final class EverythingRun {
         return all;
     }
 
-    /** A node that has halted in the middle of a task is dead, whatever the rest of that task logs. */
+    /**
+     * A node that has halted in the middle of a task is dead, whatever the rest of that task logs. A broker that is
+     * not of this cluster may say why it is refused.
+     */
     private boolean isExplained(LogRecord error) {
         return cluster.machines().stream()
                 .map(SimulatedMachine::node)
                 .filter(node -> node.process().isRunning())
-                .anyMatch(node -> node.process().isHalted() || (error.getThrown() == null && node.hasFailingDisk()));
+                .findFirst()
+                .map(node -> node.process().isHalted() || (error.getThrown() == null && node.hasFailingDisk()))
+                .orElse(error.getThrown() == null);
     }
 
     private void checkPace() {
@@ -95,8 +100,7 @@ final class EverythingRun {
     }
 
     void run() {
-        boolean needsSpare =
-                recipe.has(Ingredient.REPAIRS) || recipe.has(Ingredient.JOBS) || recipe.has(Ingredient.LOST_NODES);
+        boolean needsSpare = (recipe.focus() == Focus.LONE_FAULTS && events.chance(0.6)) || recipe.has(Ingredient.REPAIRS) || recipe.has(Ingredient.JOBS) || recipe.has(Ingredient.LOST_NODES);
         for (int spare = (needsSpare ? 1 : 0) + (events.chance(0.15) ? 1 : 0); spare > 0; spare--) {
             cluster.join();
         }
@@ -175,9 +179,8 @@ final class EverythingRun {
         // Some faults end by themselves, and what they have begun, such as the end of a session, may come after that.
         time.pass(Math.max(0, faultsEndMs + settings.sessionMs - events.nowMs()));
         awaitHealth();
-        for (long i = recipe.has(Ingredient.BACKUPS) ? 1 : events.between(1, 3); i > 0; i--) {
-            faults.run(this::awaitHealth);
-        }
+        faults.run(recipe.focus() == Focus.LONE_FAULTS ? Integer.MAX_VALUE : 1, this::awaitHealth);
+        new MistakenBroker(time, cluster).isRefused();
         recipe.arose(Ingredient.LONE_FAULTS);
     }
 
@@ -203,6 +206,7 @@ final class EverythingRun {
     private void lookAfter(EverythingOperator operator) {
         events.afterMs(OPERATOR_MS, () -> {
             operator.replaceLostNodes();
+            operator.settleDisputes();
             lookAfter(operator);
         });
     }

@@ -140,6 +140,7 @@ final class EverythingSettings {
         put("transaction.state.log.num.partitions", events.chance(0.85) ? 1 : 2);
         put("share.coordinator.state.topic.num.partitions", 1);
         put("transaction.abort.timed.out.transaction.cleanup.interval.ms", 1_000);
+        put("offsets.commit.timeout.ms", events.oneOf(List.of(5_000, 15_000)));
         put("group.initial.rebalance.delay.ms", 200);
         put("group.streams.initial.rebalance.delay.ms", 200);
         put("group.min.session.timeout.ms", GroupMember.SESSION_TIMEOUT_MS);

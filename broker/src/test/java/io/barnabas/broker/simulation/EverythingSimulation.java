@@ -147,7 +147,7 @@ class EverythingSimulation {
     }
 
     private static Path save(long seed, String history, Throwable failure) {
-        var file = Path.of("target", "everything-" + seed + ".log").toAbsolutePath();
+        var file = Path.of(System.getProperty("test.reports", "target"), "everything-" + seed + ".log").toAbsolutePath();
         try (var out = new PrintWriter(Files.newBufferedWriter(file))) {
             out.println(history);
             failure.printStackTrace(out);

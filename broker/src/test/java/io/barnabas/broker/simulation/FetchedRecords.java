@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import io.barnabas.broker.client.consumer.AbortedTransactions;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.record.RecordBatches;
@@ -18,11 +21,13 @@ record FetchedRecords(
         int firstEpoch,
         int lastEpoch,
         boolean readsCommitted,
-        NavigableMap<Long, String> ids) {
+        NavigableMap<Long, String> ids,
+        Set<Long> markers) {
 
     static FetchedRecords of(FetchResponse.PartitionData part, long fromOffset, boolean readsCommitted) {
         var aborted = new AbortedTransactions(readsCommitted ? part.abortedTransactions() : null);
         var ids = new TreeMap<Long, String>();
+        var markers = new HashSet<Long>();
         long next = fromOffset;
         int firstEpoch = -1;
         int lastEpoch = -1;
@@ -33,11 +38,14 @@ record FetchedRecords(
             if (!aborted.hides(batch) && !batch.isControl()) {
                 batch.records().forEach(record -> ids.put(record.offset(), RecordFormat.idOf(record)));
             }
+            if (batch.isControl() && batch.count() > 0) {
+                markers.add(batch.baseOffset());
+            }
             next = Math.max(next, batch.nextOffset());
             lastEpoch = batch.partitionLeaderEpoch();
             firstEpoch = firstEpoch < 0 ? lastEpoch : firstEpoch;
         }
-        return new FetchedRecords(fromOffset, next, firstEpoch, lastEpoch, readsCommitted, ids.tailMap(fromOffset, true));
+        return new FetchedRecords(fromOffset, next, firstEpoch, lastEpoch, readsCommitted, ids.tailMap(fromOffset, true), markers);
     }
 
     boolean isEmpty() {

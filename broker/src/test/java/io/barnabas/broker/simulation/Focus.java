@@ -9,6 +9,8 @@ import java.util.Set;
  */
 enum Focus {
     REPLICATION,
+    /** One fault of each kind, one after the other. */
+    LONE_FAULTS(Ingredient.LONE_FAULTS),
     TRANSACTIONS(Ingredient.TRANSACTIONS),
     COMPACTION(Ingredient.COMPACTION),
     /** What every Kafka Streams application with state and exactly-once has. */
@@ -29,7 +31,7 @@ enum Focus {
             REPLICATION,
             TIERING,
             SHARE_GROUPS,
-            REPLICATION,
+            LONE_FAULTS,
             TRANSACTIONS,
             SCHEMAS,
             REPLICATION,
@@ -41,6 +43,7 @@ enum Focus {
             REPLICATION,
             TIERING,
             COMPACTED_TRANSACTIONS,
+            REPLICATION,
             REPLICATION);
 
     @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.

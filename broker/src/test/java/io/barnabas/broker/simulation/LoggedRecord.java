@@ -24,8 +24,8 @@ final class LoggedRecord {
     final long producerId;
     final long timestampMs;
     State state;
-    /** The offset of its marker, if it has one. */
-    long endedAt = -1;
+    /** Null unless its transaction has ended. */
+    LoggedRecord marker;
     /** Whether compaction may have removed it for a record that was lost afterwards. */
     boolean mayBeReplaced;
     /** When a consumer last asked for it and got it. */

@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation;
 
+import java.util.ArrayList;
+import java.util.Collections;
+
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -35,7 +38,9 @@ final class LoneFaults {
         SLOW_DISK,
         CUT_LINK,
         /** Nobody can take over, so nothing may move. */
-        ALL_DISKS_FULL
+        ALL_DISKS_FULL,
+        /** The controller waits for a commit during more than a session, which is the fault of no broker. */
+        STALLED_QUORUM
     }
 
     LoneFaults(
@@ -52,10 +57,26 @@ final class LoneFaults {
         this.probes = probes;
     }
 
-    /** Precondition: the cluster has healed, and no node is destroyed. */
-    void run(Runnable awaitHealth) {
-        var kind = events.oneOf(List.of(Kind.values()));
-        var victim = events.chance(0.4) ? cluster.machine(cluster.quorum().leaderId()) : cluster.any();
+    /** Brings up to so many faults, each of another kind. Precondition: the cluster has healed, and no node is destroyed. */
+    void run(int count, Runnable awaitHealth) {
+        var kinds = new ArrayList<>(List.of(Kind.values()));
+        Collections.shuffle(kinds, events.random());
+        kinds.stream().limit(count).forEach(kind -> run(kind, awaitHealth));
+    }
+
+    private SimulatedMachine drawVictim(Kind kind) {
+        if (events.chance(0.3)) {
+            return cluster.any();
+        }
+        boolean isOfDisk = kind.compareTo(Kind.FAILED_DISK) >= 0;
+        return cluster.machine(
+                isOfDisk
+                        ? cluster.newestImage().topics().byName(EverythingLoad.EVENTS).partition(0).leader()
+                        : cluster.quorum().leaderId());
+    }
+
+    private void run(Kind kind, Runnable awaitHealth) {
+        var victim = drawVictim(kind);
         int other = victim.nodeId() % cluster.size() + 1;
         events.log("lone fault: " + kind + " of " + victim);
         probes.expectProgressWithout(victim.nodeId());
@@ -63,6 +84,7 @@ final class LoneFaults {
                 switch (kind) {
                     case CUT_LINK -> Set.of(victim.nodeId(), other);
                     case ALL_DISKS_FULL -> Set.copyOf(cluster.living());
+                    case STALLED_QUORUM -> Set.of();
                     default -> Set.of(victim.nodeId());
                 });
         var process = victim.node().process();
@@ -112,12 +134,18 @@ final class LoneFaults {
             case FULL_DISK -> node.fillDisk(true);
             case SLOW_DISK -> node.process().slowDownTo(2 * settings.lagMs);
             case ALL_DISKS_FULL -> fillAllDisks(true);
+            case STALLED_QUORUM -> {
+                cluster.quorum().stall(2 * settings.sessionMs);
+                SingleRequest.configure(cluster, EverythingLoad.EVENTS, "file.delete.delay.ms", Long.toString(events.between(1, 999)))
+                        .stepWithin(0);
+            }
             case CUT_LINK -> network.cut(victim.nodeId(), other);
         }
         return switch (kind) {
             case KILL, POWER_LOSS, STOP -> victim::start;
             case PAUSE -> node.process()::resume;
             case ISOLATION, CUT_LINK -> network::heal;
+            case STALLED_QUORUM -> () -> cluster.quorum().stall(0);
             case ALL_DISKS_FULL -> () -> fillAllDisks(false);
             case FULL_DISK -> () -> node.fillDisk(false);
             case SLOW_DISK -> () -> node.process().slowDown(false);

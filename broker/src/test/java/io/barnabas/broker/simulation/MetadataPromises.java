@@ -60,7 +60,8 @@ final class MetadataPromises {
         for (int member : was.isr()) {
             if (!now.isr().contains(member)
                     && now.replicas().contains(member)
-                    && suspects.filter(faulty -> !faulty.contains(member)).isPresent()) {
+                    && suspects.filter(faulty -> !faulty.contains(member)).isPresent()
+&& !cluster.losses().excuse("followers behind a slow disk", waitsForSlowDisk(member, was.leader()))) {
                 throw new AssertionError(
                         id + " has removed broker " + member + " from its ISR for a fault of " + suspects.orElseThrow());
             }
@@ -77,6 +78,22 @@ final class MetadataPromises {
         }
     }
 
+    /**
+     * Only the newest records reach a follower without the leader's disk. As in Kafka, one that needs a closed segment
+     * waits for that disk with all its partitions, and leaves their ISRs (decision 83).
+     */
+    private boolean waitsForSlowDisk(int follower, int leader) {
+        var node = cluster.machine(leader).node();
+        return node.process().hasSlowDisk()
+                && node.partitions().stream().anyMatch(led -> {
+                    var copy = cluster.machine(follower).node().partition(led.name());
+                    return led.leadership().local()
+                            && copy != null
+                            && copy.log().view().logEndOffset()
+                                    < led.log().view().active().baseOffset();
+                });
+    }
+
     /** A broker that has stopped cleanly has lost nothing, so its partitions need not wait for the others. */
     private void checkElr(MetadataImage image, TopicIdPartition id, PartitionImage was, PartitionImage now) {
         for (int member : was.elr()) {
@@ -84,8 +101,9 @@ final class MetadataPromises {
             if (!now.elr().contains(member)
                     && now.isr().equals(was.isr())
                     && now.replicas().equals(was.replicas())
+                    && image.configs().equals(cluster.destroyed().previous().configs())
                     && broker != null
-                    && broker.epoch() >= image.index()
+                    && broker.epoch() != cluster.destroyed().previous().cluster().broker(member).epoch()
                     && cluster.machine(member).hasStoppedCleanly()) {
                 throw new AssertionError(id + " has dropped broker " + member + " from its ELR after a clean restart");
             }

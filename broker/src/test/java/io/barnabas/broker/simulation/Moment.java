@@ -16,6 +16,7 @@ enum Moment {
     REGISTRATION,
     ISR_REQUEST,
     WRITE,
+    DELETION_OF_TOPIC(Ingredient.RECREATED_TOPICS),
     END_OF_TRANSACTION(Ingredient.TRANSACTIONS),
     MARKERS(Ingredient.TRANSACTIONS),
     OFFSET_COMMIT(Ingredient.CONSUMER_GROUPS),
@@ -58,6 +59,7 @@ enum Moment {
                     case BROKER_REGISTRATION -> REGISTRATION;
                     case ALTER_PARTITION -> ISR_REQUEST;
                     case PRODUCE -> WRITE;
+                    case DELETE_TOPICS -> DELETION_OF_TOPIC;
                     case END_TXN -> END_OF_TRANSACTION;
                     case WRITE_TXN_MARKERS -> MARKERS;
                     case OFFSET_COMMIT -> OFFSET_COMMIT;

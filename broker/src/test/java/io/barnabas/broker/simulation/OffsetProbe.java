@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
+
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ListOffsetsResponse;
 
@@ -28,6 +30,10 @@ final class OffsetProbe extends PartitionClient {
         left--;
         var view = view();
         long end = log.end();
+        if (events.chance(0.25)) {
+            askForEndOfEpoch(view, end);
+            return;
+        }
         var sought = events.chance(0.3) ? log.at(events.between(0, end)) : null;
         var request = target.listOffsets(leaderEpoch(), sought == null ? Target.LATEST : sought.timestampMs);
         this.<ListOffsetsResponse>call(request, Target.LIST_VERSION, response -> {
@@ -41,5 +47,18 @@ final class OffsetProbe extends PartitionClient {
             }
             stepWithin(MAX_PAUSE_MS);
         });
+    }
+
+    /** A consumer that has no answer for the leader's own epoch would begin again. */
+    private void askForEndOfEpoch(ReplicaView view, long end) {
+        this.<OffsetForLeaderEpochResponse>call(
+                target.endOfEpoch(leaderEpoch(), leaderEpoch()), Target.EPOCH_VERSION, response -> {
+                    var part = response.topics().get(0).partitions().get(0);
+                    if (part.errorCode() == 0) {
+                        promises.checkEndOfEpoch(view, end, part.endOffset());
+                    }
+                    moveOn(ErrorCode.of(part.errorCode()));
+                    stepWithin(MAX_PAUSE_MS);
+                });
     }
 }

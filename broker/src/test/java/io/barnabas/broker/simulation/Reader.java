@@ -75,7 +75,7 @@ final class Reader extends PartitionClient {
         long from = offset;
         this.<FetchResponse>call(request, Target.FETCH_VERSION, response -> {
             asked = false;
-            if (!done) {
+            if (!done && !response.responses().isEmpty()) {
                 answered(view, response.responses().get(0).partitions().get(0));
             }
             stepWithin(untilEnd && offset < target.history().end() && offset > from ? 1 : MAX_PAUSE_MS);

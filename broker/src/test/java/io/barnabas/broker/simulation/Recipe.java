@@ -39,7 +39,7 @@ final class Recipe {
             chosen.clear();
             Stream.of(only.split(",")).map(Ingredient::valueOf).forEach(chosen::add);
         }
-        busyMs = has(Ingredient.BACKUPS) ? MAX_BUSY_MS : events.between(MAX_BUSY_MS / 3, MAX_BUSY_MS);
+        busyMs = has(Ingredient.BACKUPS) ? MAX_BUSY_MS : focus == Focus.LONE_FAULTS ? MAX_BUSY_MS / 10 : events.between(MAX_BUSY_MS / 3, MAX_BUSY_MS);
         intensity = has(Ingredient.BACKUPS) ? 1 : (int) events.between(1, 3);
     }
 
@@ -47,8 +47,12 @@ final class Recipe {
         if (focus == Focus.EVERYTHING) {
             return ingredient.isFault() ? shareOfFaults : share;
         }
+        if (focus == Focus.LONE_FAULTS && ingredient.isFault()) {
+            return 0;
+        }
         return switch (ingredient) {
             case BACKUPS -> 0;
+            case LONE_FAULTS -> 0.15;
             case TRANSACTIONS, COMPACTION, TIERING -> focus == Focus.REPLICATION ? 0.03 : 0.2;
             case AMBUSHES, CRASHES -> 0.8;
             case RESTORES, DAMAGED_OBJECTS, STORE_OUTAGES, REASSIGNMENTS, RESTARTS -> 0.6;
@@ -66,6 +70,10 @@ final class Recipe {
     /** By how much the usual number of each fault is multiplied. */
     int intensity() {
         return intensity;
+    }
+
+    Focus focus() {
+        return focus;
     }
 
     Set<Ingredient> chosen() {

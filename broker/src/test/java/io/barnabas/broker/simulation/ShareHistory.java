@@ -184,9 +184,10 @@ final class ShareHistory {
     }
 
     /** Called with the offsets that have a dead letter when the brokers say that the group has no lag. */
-    void checkLetters(Set<Long> letters) {
+    void checkLetters(Set<Long> letters, LongPredicate mayBeCompacted) {
         fates.forEach((offset, fate) -> {
-            if (!letters.contains(offset) && fate.holds.stream().noneMatch(hold -> hold.mayBeAccepted)) {
+            boolean isPassedOver = fate.attempts == 0 && mayBeCompacted.test(offset);
+            if (!letters.contains(offset) && !isPassedOver && fate.holds.stream().noneMatch(hold -> hold.mayBeAccepted)) {
                 fail(offset, "has no dead letter after " + fate.holds);
             }
         });

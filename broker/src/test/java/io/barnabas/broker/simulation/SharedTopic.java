@@ -101,7 +101,7 @@ final class SharedTopic {
     /** Checks that the records that the group gave up have letters. Precondition: as for {@link #complete}. */
     void checkLetters(DeadLetterTopic letters) {
         for (var target : targets) {
-            deliveries(target.partition()).checkLetters(letters.offsetsOf(target.partition()));
+            deliveries(target.partition()).checkLetters(letters.offsetsOf(target.partition()), target.history()::mayBeRemoved);
         }
     }
 }

@@ -146,6 +146,16 @@ final class SimulatedCluster {
         machine(nodeId).configure(configs.apply(nodeId));
     }
 
+    /** A machine for a node that is only a broker, and that does not count as one of the cluster's. */
+    SimulatedMachine spareMachine(int nodeId, Map<String, String> settings) {
+        var before = Map.copyOf(overrides);
+        overrides.putAll(settings);
+        var config = configs.apply(nodeId);
+        overrides.clear();
+        overrides.putAll(before);
+        return new SimulatedMachine(network, quorum, config);
+    }
+
     /** Starts a new node that is only a broker. */
     void join() {
         var machine = new SimulatedMachine(network, quorum, configs.apply(machines.size() + 1));

@@ -58,6 +58,16 @@ final class SimulatedMachine {
         }
     }
 
+    /** Gives the empty log directories new ids. */
+    void formatAgain() {
+        logDirs().forEach(logDir -> format(logDir, new Uuid(events.random().nextLong(), events.random().nextLong())));
+    }
+
+    /** Gives the empty log directories the ids that a copy of another machine's disk would have. */
+    void formatLike(SimulatedMachine other) {
+        other.directoryIds.forEach(this::format);
+    }
+
     List<Path> logDirs() {
         return config.logDirs();
     }
@@ -167,7 +177,7 @@ final class SimulatedMachine {
         boot += crash.losesRecords() ? 1 : 0;
         isScrapped |= crash == Crash.FOR_GOOD;
         if (crash == Crash.NEW_DISK || crash == Crash.FOR_GOOD) {
-            logDirs().forEach(logDir -> format(logDir, node.process().newId()));
+            formatAgain();
         } else if (crash == Crash.NEW_DIRECTORY) {
             format(anyLogDir(), node.process().newId());
         } else if (crash == Crash.OLD_DISK) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.broker.job.CompletableFutures;
+
 import io.barnabas.broker.quota.QuotaManager;
 
 import java.io.IOException;
@@ -228,7 +230,7 @@ final class SimulatedNode {
             return;
         }
         joining.exceptionally(failure -> {
-            isRefused = failure instanceof RefusedBrokerException;
+            isRefused = CompletableFutures.unwrap(failure) instanceof RefusedBrokerException;
             return null;
         });
         joining.thenRun(() -> {

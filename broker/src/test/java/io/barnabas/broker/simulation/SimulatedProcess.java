@@ -127,6 +127,10 @@ final class SimulatedProcess implements BrokerEnvironment {
         maxDiskNs = slow ? MAX_SLOW_DISK_NS : MAX_DISK_NS;
     }
 
+    boolean hasSlowDisk() {
+        return maxDiskNs > MAX_DISK_NS;
+    }
+
     void slowDownTo(long maxMs) {
         maxDiskNs = TimeUnit.MILLISECONDS.toNanos(maxMs);
     }

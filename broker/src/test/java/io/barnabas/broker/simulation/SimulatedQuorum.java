@@ -41,6 +41,7 @@ final class SimulatedQuorum {
 
     private Member leader;
     private long term;
+    private long stalledUntilNs;
     private double failures;
     private double longLags = 0.02;
 
@@ -68,6 +69,11 @@ final class SimulatedQuorum {
     /** A follower applies no metadata for this time. Its network works. */
     void holdBack(int nodeId, long ms) {
         heldUntilNs.put(nodeId, events.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+
+    /** The leader commits nothing for this time, as if the disks of the voters hung. It stays the leader. */
+    void stall(long ms) {
+        stalledUntilNs = events.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
     }
 
     /** Whether there is only one voter. */
@@ -161,7 +167,7 @@ final class SimulatedQuorum {
         if (proposals.peek() != proposal) {
             return;
         }
-        if (voters.size() > 1 && !canLead(proposer)) {
+        if ((voters.size() > 1 && !canLead(proposer)) || events.nanoTime() < stalledUntilNs) {
             events.afterMs(WATCH_MS, () -> commitNext(proposer, proposal));
             return;
         }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import io.barnabas.protocol.message.ElectLeadersRequest;
+
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import java.util.stream.Stream;
 
@@ -33,6 +35,15 @@ final class SingleRequest extends SimulatedClient {
                                 .partitionIndex(partition.partition())
                                 .replicas(replicas))));
         return new SingleRequest(cluster, "reassign " + partition + " to " + replicas, request, 1);
+    }
+
+    static SingleRequest electUncleanly(SimulatedCluster cluster, TopicPartition partition) {
+        var request = new ElectLeadersRequest().electionType((byte) 1).timeoutMs(30_000);
+        request.topicPartitions()
+                .add(new ElectLeadersRequest.TopicPartitions()
+                        .topic(partition.topic())
+                        .partitions(List.of(partition.partition())));
+        return new SingleRequest(cluster, "elect any leader of " + partition, request, 2);
     }
 
     static SingleRequest configure(SimulatedCluster cluster, String topic, String key, String value) {

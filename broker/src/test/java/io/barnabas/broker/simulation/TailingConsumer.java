@@ -11,7 +11,6 @@ import java.util.List;
  * check of its position at each new leader. It often goes back, to read what was compacted, uploaded or recovered.
  */
 final class TailingConsumer extends PartitionClient {
-    private static final int EPOCH_VERSION = 4;
     private static final long MAX_PAUSE_MS = 150;
     private static final long MAX_PAUSE_BEHIND_MS = 10;
     private static final int MAX_EARLY_ANSWERS = 5;
@@ -117,7 +116,7 @@ final class TailingConsumer extends PartitionClient {
     private void validate() {
         var view = view();
         int epoch = leaderEpoch();
-        this.<OffsetForLeaderEpochResponse>call(target.endOfEpoch(epoch, lastEpoch), EPOCH_VERSION, response -> {
+        this.<OffsetForLeaderEpochResponse>call(target.endOfEpoch(epoch, lastEpoch), Target.EPOCH_VERSION, response -> {
             asked = false;
             var part = response.topics().get(0).partitions().get(0);
             var error = ErrorCode.of(part.errorCode());

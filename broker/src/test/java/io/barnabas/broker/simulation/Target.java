@@ -22,6 +22,7 @@ record Target(String topic, Uuid topicId, int partition, PartitionHistory histor
     static final int FETCH_VERSION = 13;
 
     static final int LIST_VERSION = 8;
+    static final int EPOCH_VERSION = 4;
     static final long EARLIEST = -2;
 
     static final long LATEST = -1;

@@ -80,7 +80,11 @@ final class TopicClient {
         var request = requests.fetch(-1, offset, 1 << 20, true).minBytes(1).maxWaitMs(200);
         request.topics().get(0).topic(topic);
         return client.<FetchResponse>askOnce(
-                        leader, request, VERSION, response -> part(response).errorCode() == 0)
+                        leader,
+                        request,
+                        VERSION,
+                        // A throttled response has no partitions.
+                        response -> !response.responses().isEmpty() && part(response).errorCode() == 0)
                 .thenApply(answer -> answer.map(response -> consume(offset, part(response)))
                         .orElseGet(() -> new Consumed(offset, offset, false, new TreeMap<>())));
     }
