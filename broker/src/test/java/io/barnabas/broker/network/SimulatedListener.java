@@ -1,29 +1,28 @@
 package io.barnabas.broker.network;
 
-import java.util.Arrays;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.UnpooledHeapByteBuf;
-import io.barnabas.broker.quota.QuotaManager;
-import java.util.concurrent.TimeUnit;
-import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.network.admission.LoginQueue;
+import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.FileRegion;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.Ticker;
 
 /**
  * A listener without a socket. A test passes bytes to the real pipeline of a connection, and gets the bytes of the
@@ -68,7 +67,8 @@ public final class SimulatedListener {
      * @param requestThreads run the handlers of requests that may take long
      * @param nanoTime measures durations, in ns
      */
-    public SimulatedListener(HandlerRegistry registry, Executor requestThreads, LongSupplier nanoTime, QuotaManager quotas) {
+    public SimulatedListener(
+            HandlerRegistry registry, Executor requestThreads, LongSupplier nanoTime, QuotaManager quotas) {
         ticker = new SimulatedTicker(nanoTime);
         pipeline = new ConnectionPipeline(
                 NetworkSettings.DEFAULTS,
@@ -99,7 +99,8 @@ public final class SimulatedListener {
 
     /** The broker's end of one connection. */
     public final class Socket {
-        private final EmbeddedChannel channel = EmbeddedChannel.builder().ticker(ticker).build();
+        private final EmbeddedChannel channel =
+                EmbeddedChannel.builder().ticker(ticker).build();
         private final Connection connection;
         /** Whether the broker may have written or closed something since {@link #send} found nothing. */
         private boolean active = true;

@@ -2,6 +2,7 @@ package io.barnabas.broker.simulation;
 
 import java.util.List;
 
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

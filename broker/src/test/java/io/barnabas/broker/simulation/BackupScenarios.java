@@ -4,8 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.SimulatedStore.StoreCall;
+import io.barnabas.broker.simulation.checkers.PartitionHistory;
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.OffsetCommitter;
+import io.barnabas.broker.simulation.machines.SimulatedStore;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedStore.StoreCall;
+import io.barnabas.broker.simulation.machines.StoreFaults;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.OffsetFetchRequest;

@@ -1,7 +1,5 @@
 package io.barnabas.broker.simulation;
 
-import io.barnabas.harness.TestSize;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,15 +7,41 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.barnabas.broker.simulation.checkers.GroupHistory;
+import io.barnabas.broker.simulation.checkers.SharedTopic;
+import io.barnabas.broker.simulation.checkers.TransactionHistory;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.ConfigChanger;
+import io.barnabas.broker.simulation.clients.ConsumerMember;
+import io.barnabas.broker.simulation.clients.Elector;
+import io.barnabas.broker.simulation.clients.HangingTransactions;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.PlainProducer;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.Reassigner;
+import io.barnabas.broker.simulation.clients.RecordDeleter;
+import io.barnabas.broker.simulation.clients.ShareGroupCreator;
+import io.barnabas.broker.simulation.clients.ShareLagAudit;
+import io.barnabas.broker.simulation.clients.ShareMember;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.clients.TopicDeleter;
+import io.barnabas.broker.simulation.clients.TransactionalOffsetAudit;
+import io.barnabas.broker.simulation.clients.TransactionalProducer;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * Runs clusters of one or three nodes under many short faults. It has what {@link EverythingSimulation} lacks: a single
+ * Runs clusters of one or three nodes under many short faults. It has what {@code EverythingSimulation} lacks: a single
  * node, and volumes or metadata from a backup.
  */
 @Tag("suite-simulations")

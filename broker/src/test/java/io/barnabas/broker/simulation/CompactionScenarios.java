@@ -2,6 +2,9 @@ package io.barnabas.broker.simulation;
 
 import java.util.Map;
 
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.StoreFaults;
+
 /** Scenarios with compacted topics, whose backup the store is. Each returns whether its situation arose. */
 final class CompactionScenarios {
     static final long DELETE_RETENTION_MS = 300;

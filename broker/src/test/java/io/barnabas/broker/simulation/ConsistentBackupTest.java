@@ -8,6 +8,13 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.RoutingClient;
+import io.barnabas.broker.simulation.clients.TopicClient;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.clients.TransactionClient;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BackupJobRequest;

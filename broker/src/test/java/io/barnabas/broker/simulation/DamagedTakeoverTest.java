@@ -3,6 +3,17 @@ package io.barnabas.broker.simulation;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.RoutingClient;
+import io.barnabas.broker.simulation.clients.TopicClient;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedStore;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.protocol.tier.DamagedRanges;
 import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.remote.UploadName;

@@ -6,6 +6,17 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import io.barnabas.broker.share.letters.LetterWriter;
+import io.barnabas.broker.simulation.checkers.DeadLetterTopic;
+import io.barnabas.broker.simulation.checkers.SharedTopic;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.ShareGroupCreator;
+import io.barnabas.broker.simulation.clients.ShareLagAudit;
+import io.barnabas.broker.simulation.clients.ShareMember;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.CreateTopicsRequest;

@@ -3,6 +3,12 @@ package io.barnabas.broker.simulation;
 import java.util.Map;
 import java.util.NavigableMap;
 
+import io.barnabas.broker.simulation.checkers.CommittedRecords;
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.PlainProducer;
+import io.barnabas.broker.simulation.clients.RecordDeleter;
+import io.barnabas.broker.simulation.clients.TopicDeleter;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scenarios in which records and objects must go, but not too many. Each returns whether its situation arose. */

@@ -4,8 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.broker.simulation.checkers.BackedUpObjects;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.TopicClient;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
+import io.barnabas.broker.simulation.machines.StoreFaults.Fate;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BackupJobRequest;

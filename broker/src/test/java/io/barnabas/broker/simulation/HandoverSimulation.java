@@ -6,6 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.simulation.checkers.PartitionHistory;
+import io.barnabas.broker.simulation.clients.AcksOneProducer;
+import io.barnabas.broker.simulation.clients.Elector;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.Reassigner;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.TestSize;

@@ -3,6 +3,7 @@ package io.barnabas.broker.simulation;
 import java.io.IOException;
 import java.util.List;
 
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;

@@ -5,8 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.TopicDeleter;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
+import io.barnabas.broker.simulation.machines.StoreFaults.Fate;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.tier.BackupName;

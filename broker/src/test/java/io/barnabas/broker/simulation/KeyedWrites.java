@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.Target;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatches;

@@ -3,6 +3,7 @@ package io.barnabas.broker.simulation;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -14,6 +14,17 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.machines.ClientConnection;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedNode;
+import io.barnabas.broker.simulation.machines.SimulatedProcess;
+import io.barnabas.broker.simulation.machines.SimulatedQuorum;
+import io.barnabas.broker.simulation.machines.Traffic;
 import io.barnabas.metadata.controller.RecordBatchCodec;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;

@@ -5,6 +5,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.format.Release;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.BackupCommands;
+import io.barnabas.broker.simulation.clients.RoutingClient;
+import io.barnabas.broker.simulation.clients.SimulatedAdmin;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedStore;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
+import io.barnabas.broker.simulation.machines.StoreFaults;
 import io.barnabas.broker.tier.TierManager;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.BarnabasVersion;

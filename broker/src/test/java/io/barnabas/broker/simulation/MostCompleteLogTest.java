@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.message.ElectLeadersRequest;
 import io.barnabas.storage.dir.PartitionDirectory;

@@ -8,6 +8,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.AcksOneProducer;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.MoveJobOperator;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.machines.BrokerFates;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.controller.CommittedMetadata;

@@ -11,6 +11,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.simulation.checkers.MoveHistory;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.machines.BrokerFates;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.TestSize;
@@ -18,8 +28,8 @@ import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.barnabas.broker.simulation.BrokerFates.REPLICAS;
-import static io.barnabas.broker.simulation.BrokerFates.VOTERS;
+import static io.barnabas.broker.simulation.machines.BrokerFates.REPLICAS;
+import static io.barnabas.broker.simulation.machines.BrokerFates.VOTERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

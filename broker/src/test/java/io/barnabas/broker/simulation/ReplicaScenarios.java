@@ -4,6 +4,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.Elector;
+import io.barnabas.broker.simulation.clients.Reassigner;
+import io.barnabas.broker.simulation.machines.Crash;
+
 /** Scenarios in which replicas or the metadata lack what the store has. Each returns whether its situation arose. */
 final class ReplicaScenarios {
     private static final long PRODUCER = 4_711L << 20;

@@ -1,13 +1,16 @@
 package io.barnabas.broker.simulation;
 
-import io.barnabas.harness.SeedRange;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.barnabas.broker.simulation.checkers.CommittedRecords;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TransactionalCommit;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;

@@ -15,6 +15,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;

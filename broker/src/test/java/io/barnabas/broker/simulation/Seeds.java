@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
 import io.barnabas.harness.SeedRange;
 
 /** Runs a simulation with many seeds. Each run uses one thread, and as many run in parallel as there are processors. */
-final class Seeds {
+public final class Seeds {
     private Seeds() {}
 
     /** Stops and throws when a run fails. */
-    static void run(SeedRange seeds, LongConsumer simulation) {
+    public static void run(SeedRange seeds, LongConsumer simulation) {
         run(seeds, () -> true, simulation);
     }
 
     /** Like the other method, but begins a seed only while there is time. */
-    static void run(SeedRange seeds, BooleanSupplier hasTime, LongConsumer simulation) {
+    public static void run(SeedRange seeds, BooleanSupplier hasTime, LongConsumer simulation) {
         int threads = Math.min(seeds.count(), Runtime.getRuntime().availableProcessors());
         var next = new AtomicLong(seeds.first());
         var pool = Executors.newFixedThreadPool(threads);

@@ -1,8 +1,10 @@
 package io.barnabas.broker.simulation;
 
 import java.util.Map;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A broker without a vote learns of a new active controller from any controller, which may be the one that hangs. */

@@ -7,9 +7,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.SimulatedStore.StoreCall;
-import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.broker.simulation.checkers.SharedTopic;
+import io.barnabas.broker.simulation.clients.ShareGroupCreator;
+import io.barnabas.broker.simulation.clients.ShareLagAudit;
+import io.barnabas.broker.simulation.clients.ShareMember;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.SimulatedProcess;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedStore.StoreCall;
+import io.barnabas.broker.simulation.machines.StoreConnection;
+import io.barnabas.broker.simulation.machines.StoreFaults;
+import io.barnabas.broker.simulation.machines.StoreFaults.Fate;
 import io.barnabas.protocol.message.FetchResponse;
 
 /** Scenarios about uploads and reads. Each returns whether its situation arose. */

@@ -7,15 +7,36 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.SimulatedStore.StoreCall;
+import io.barnabas.broker.simulation.checkers.BackedUpObjects;
+import io.barnabas.broker.simulation.checkers.PartitionHistory;
+import io.barnabas.broker.simulation.checkers.TransactionHistory;
+import io.barnabas.broker.simulation.checkers.WatchedTopic;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.Reader;
+import io.barnabas.broker.simulation.clients.RecordDeleter;
+import io.barnabas.broker.simulation.clients.RepeatingReader;
+import io.barnabas.broker.simulation.clients.SimulatedAdmin;
+import io.barnabas.broker.simulation.clients.SimulatedClient;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.clients.TransactionalProducer;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedStore;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedStore.StoreCall;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
+import io.barnabas.broker.simulation.machines.StoreConnection;
+import io.barnabas.broker.simulation.machines.StoreFaults;
 import io.barnabas.storage.remote.UploadName;
 
 /**
  * One run of {@link TieringSimulation}: a cluster with a store, a tiered topic and a plain one. Both topics get the same
  * load and the same checks. A scenario calls the steps that it needs.
  */
-final class TieringRun {
+public final class TieringRun {
     /** How long the load and the random faults of most scenarios last. */
     static final long BUSY_MS = 5_000;
     /** Longer than a node is paused or cut off, so that none writes after the sweep that should find its objects. */
@@ -76,7 +97,7 @@ final class TieringRun {
     }
 
     /** The settings of nodes with a store, for a short run. */
-    static Map<String, String> storeSettings(EventQueue events, boolean sweepsEarly) {
+    public static Map<String, String> storeSettings(EventQueue events, boolean sweepsEarly) {
         var all = new HashMap<String, String>();
         all.put("remote.store.url", "file:/store");
         all.put("remote.backup.interval.ms", "-1");
@@ -97,7 +118,8 @@ final class TieringRun {
     }
 
     /** Gives all nodes the same settings, but one of the first few a file that would delete backups within seconds. */
-    static IntFunction<Map<String, String>> withHastyNode(EventQueue events, int among, Map<String, String> settings) {
+    public static IntFunction<Map<String, String>> withHastyNode(
+            EventQueue events, int among, Map<String, String> settings) {
         long hasty = events.between(1, among);
         var drifted = new HashMap<>(settings);
         drifted.put("remote.delete.delay.ms", "2000");

@@ -2,8 +2,17 @@ package io.barnabas.broker.simulation;
 
 import java.util.Map;
 
-import io.barnabas.broker.simulation.SimulatedStore.CallKind;
-import io.barnabas.broker.simulation.StoreFaults.Fate;
+import io.barnabas.broker.simulation.checkers.PartitionHistory;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.IdempotentProducer;
+import io.barnabas.broker.simulation.clients.Target;
+import io.barnabas.broker.simulation.clients.TopicCreator;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
+import io.barnabas.broker.simulation.machines.StoreFaults;
+import io.barnabas.broker.simulation.machines.StoreFaults.Fate;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.storage.remote.UploadName;
 import org.junit.jupiter.api.AfterEach;

@@ -6,6 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.simulation.checkers.Audit;
+import io.barnabas.broker.simulation.checkers.Ledger;
+import io.barnabas.broker.simulation.clients.LedgerProducer;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.protocol.TopicPartition;
 

@@ -11,6 +11,15 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
+import io.barnabas.broker.simulation.checkers.Ledger;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.LedgerProducer;
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedNode;
+import io.barnabas.broker.simulation.machines.SimulatedPlatform;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.broker.tool.cluster.ClusterTool;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.launch.CommandRefusedException;

@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.CreateAclsRequest;

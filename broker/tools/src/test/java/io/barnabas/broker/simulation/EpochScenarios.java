@@ -2,6 +2,8 @@ package io.barnabas.broker.simulation;
 
 import java.util.Map;
 
+import io.barnabas.broker.simulation.clients.Application;
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.protocol.TopicPartition;
 
 /** The source changes its leader epoch during the copy. A scenario returns false if its seed missed the event. */

@@ -10,15 +10,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.AclWords;
+import io.barnabas.broker.simulation.checkers.PermissionProbe;
+import io.barnabas.broker.simulation.clients.AclAdministrator;
+import io.barnabas.broker.simulation.clients.MigratingApplication;
+import io.barnabas.broker.simulation.clients.MigratingWriter;
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.IntendedPermissions;
 import io.barnabas.harness.migration.ObservedPermission;
 import io.barnabas.protocol.acl.AclBinding;
 
-import static io.barnabas.broker.simulation.RiskCauses.CONFLICTS;
-import static io.barnabas.broker.simulation.RiskCauses.GAINED;
-import static io.barnabas.broker.simulation.RiskCauses.LOST;
-import static io.barnabas.broker.simulation.RiskCauses.UNKNOWN;
+import static io.barnabas.broker.simulation.checkers.RiskCauses.CONFLICTS;
+import static io.barnabas.broker.simulation.checkers.RiskCauses.GAINED;
+import static io.barnabas.broker.simulation.checkers.RiskCauses.LOST;
+import static io.barnabas.broker.simulation.checkers.RiskCauses.UNKNOWN;
 import static io.barnabas.harness.migration.ClusterRole.SOURCE;
 import static io.barnabas.harness.migration.ClusterRole.TARGET;
 

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.simulation.checkers.RiskCauses;
+import io.barnabas.broker.simulation.clients.MigratingShareWorker;
 import io.barnabas.harness.migration.ClusterRole;
 
 import static io.barnabas.harness.migration.ClusterRole.SOURCE;

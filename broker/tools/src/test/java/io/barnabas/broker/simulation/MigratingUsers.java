@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.simulation.machines.SimulatedLogins;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.ObservedLogin;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;

@@ -8,6 +8,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.simulation.checkers.RiskCauses;
+import io.barnabas.broker.simulation.clients.MigratingShareWorker;
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.StoreConnection;
+import io.barnabas.broker.simulation.machines.StoreFaults;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.CommandAnswer;
 import io.barnabas.protocol.message.AlterMirrorRequest;
@@ -18,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Repeats each command among faults. It follows the remedies, and accepts a risk only if it stays without faults. */
-final class MigrationOperator {
+public final class MigrationOperator {
     private static final int ATTEMPTS = 10;
     /** A call hangs until its timeout. A broker then answers with its failure for one second, before it tries again. */
     private static final long LINGERING_OUTAGE_MS = StoreConnection.TIMEOUT_MS + 1_000;
@@ -48,7 +55,7 @@ final class MigrationOperator {
         acceptsByName = events.chance(0.5);
     }
 
-    void administer(ClusterRole at, String line) {
+    public void administer(ClusterRole at, String line) {
         calm();
         var answer = shell.run(at, line, process -> {});
         assertEquals(0, answer.code(), answer.text());

@@ -7,6 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.barnabas.broker.simulation.machines.BrokerFates;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.migration.ClusterRole;
 
 import static io.barnabas.harness.migration.ClusterRole.SOURCE;

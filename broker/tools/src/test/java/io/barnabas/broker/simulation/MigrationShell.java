@@ -20,6 +20,8 @@ import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.SimulatedClusterChannel;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.harness.migration.ClusterRole;

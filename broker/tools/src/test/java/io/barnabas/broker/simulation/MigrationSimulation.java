@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;

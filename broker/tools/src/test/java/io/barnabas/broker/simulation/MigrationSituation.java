@@ -1,7 +1,7 @@
 package io.barnabas.broker.simulation;
 
 /** What must really come about in some runs of {@link MigrationSimulation}. */
-enum MigrationSituation {
+public enum MigrationSituation {
     CLASSIC_MEMBER_COMMITS,
     CONSUMER_MEMBER_COMMITS,
     STREAMS_MEMBER_COMMITS,

@@ -7,16 +7,27 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.simulation.checkers.Ledger;
+import io.barnabas.broker.simulation.clients.CommittedFetch;
+import io.barnabas.broker.simulation.clients.LedgerProducer;
+import io.barnabas.broker.simulation.clients.MigratingApplication;
+import io.barnabas.broker.simulation.clients.MigratingClassicMember;
+import io.barnabas.broker.simulation.clients.MigratingConsumerMember;
+import io.barnabas.broker.simulation.clients.MigratingReader;
+import io.barnabas.broker.simulation.clients.MigratingShareWorker;
+import io.barnabas.broker.simulation.clients.MigratingStreamsMember;
+import io.barnabas.broker.simulation.clients.MigratingWriter;
+import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.ObservedPermission;
 import io.barnabas.harness.migration.ObservedRecord;
 import io.barnabas.protocol.TopicPartition;
 
 /** A random choice of topics and applications, and the people who start and stop these. */
-final class MigrationWorkload {
-    static final String TRANSACTIONAL_ID = "pay-transfers";
+public final class MigrationWorkload {
+    public static final String TRANSACTIONAL_ID = "pay-transfers";
     static final List<String> TOPICS = List.of("pay-orders", "jobs", "pay-refunds", "metrics");
-    static final List<String> GROUPS = List.of("pay-billing", "shipping", "archiver", "workers", "pay-totals");
+    public static final List<String> GROUPS = List.of("pay-billing", "shipping", "archiver", "workers", "pay-totals");
     private static final long DRAIN_MS = 60_000;
 
     private final MigrationWorld world;

@@ -3,6 +3,10 @@ package io.barnabas.broker.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+
 /** Random faults of both clusters and of the network between them. None loses a committed record, and each ends. */
 final class MirrorFaults {
     private static final long WITHIN_MS = 5_000;

@@ -5,6 +5,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.simulation.checkers.Audit;
+import io.barnabas.broker.simulation.checkers.Ledger;
+import io.barnabas.broker.simulation.clients.Application;
+import io.barnabas.broker.simulation.clients.LedgerProducer;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.ErrorCode;

@@ -5,6 +5,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.TestSize;

@@ -11,6 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.SimulatedClusterChannel;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.RiskAcceptance;

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.barnabas.broker.simulation.checkers.Audit;
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.protocol.TopicPartition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -4,14 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.barnabas.broker.simulation.machines.EventQueue;
+
 /** The settings of one cluster's authorizer, and random ACLs. */
-record RandomAccessRules(boolean hasAuthorizer, boolean allowsEveryone, boolean hasSuperUser) {
+public record RandomAccessRules(boolean hasAuthorizer, boolean allowsEveryone, boolean hasSuperUser) {
     /** A super user of both clusters, like the anonymous brokers. */
     static final String ADMIN = "admin";
     /** Has the permissions that the guide gives it. */
-    static final String MIRROR = "mirror";
+    public static final String MIRROR = "mirror";
 
-    static final List<String> USERS = List.of("anna", "bruno", "carla");
+    public static final List<String> USERS = List.of("anna", "bruno", "carla");
 
     static RandomAccessRules of(EventQueue events) {
         return new RandomAccessRules(events.chance(0.85), events.chance(0.5), events.chance(0.3));

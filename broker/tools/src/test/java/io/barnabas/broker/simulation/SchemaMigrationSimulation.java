@@ -8,6 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.registry.state.QualifiedSubject;
+import io.barnabas.broker.simulation.checkers.RegistryLedger;
+import io.barnabas.broker.simulation.checkers.RiskCauses;
+import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
+import io.barnabas.broker.simulation.clients.RegistryCalls;
+import io.barnabas.broker.simulation.clients.RoutingClient;
+import io.barnabas.broker.simulation.everything.RegistryLoad;
+import io.barnabas.broker.simulation.machines.BrokerFates;
+import io.barnabas.broker.simulation.machines.CommandProcess;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.MigrationPromises;

@@ -13,6 +13,15 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.simulation.checkers.DestroyedRecords;
+import io.barnabas.broker.simulation.machines.ClientConnection;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedNetwork;
+import io.barnabas.broker.simulation.machines.SimulatedStore;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -42,7 +51,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** One of the clusters of a migration, as its clients and its administrator use it. */
 @SuppressWarnings("TypeParameterUnusedInFormals") // The request decides the type of the response.
-final class Site {
+public final class Site {
     private static final long MAX_BACKOFF_MS = 300;
     private static final int TIMEOUT_MS = 30_000;
     private static final Map<String, String> SETTINGS = Map.of(
@@ -55,7 +64,7 @@ final class Site {
             "min.insync.replicas", "2",
             "num.replica.fetchers", "1");
 
-    final SimulatedCluster cluster;
+    public final SimulatedCluster cluster;
     private final Optional<String> user;
     private final Map<String, Site> ofUsers = new HashMap<>();
     private final boolean isDurable;
@@ -100,21 +109,21 @@ final class Site {
     }
 
     /** The same cluster, through the connections of a user. */
-    Site as(String name) {
+    public Site as(String name) {
         return ofUsers.computeIfAbsent(name, first -> new Site(this, name));
     }
 
     /** Null unless the nodes have one. */
-    SimulatedStore store() {
+    public SimulatedStore store() {
         return cluster.network().store();
     }
 
     /** Those that run or will return. */
-    List<SimulatedMachine> machines() {
+    public List<SimulatedMachine> machines() {
         return cluster.living().stream().map(cluster::machine).toList();
     }
 
-    int anyNode() {
+    public int anyNode() {
         var living = cluster.living();
         return living.get((int) events.between(1, living.size()) - 1);
     }
@@ -153,7 +162,7 @@ final class Site {
     }
 
     /** Waits until each node that serves has reached the current metadata offset. */
-    void awaitMetadata() {
+    public void awaitMetadata() {
         long newest = cluster.newestImage().index();
         time.poll(this + " has spread its metadata", () -> machines().stream()
                 .map(SimulatedMachine::node)
@@ -175,7 +184,7 @@ final class Site {
                 .toList();
     }
 
-    PartitionImage partition(TopicPartition place) {
+    public PartitionImage partition(TopicPartition place) {
         return cluster.newestImage().topics().byName(place.topic()).partition(place.partition());
     }
 
@@ -183,7 +192,7 @@ final class Site {
      * The leader as some node knows it, which may be out of date; any node if none is known. Like real clients, this
      * never goes back to an earlier epoch: a former leader would refuse the next sequence number.
      */
-    int rumouredLeader(TopicPartition place) {
+    public int rumouredLeader(TopicPartition place) {
         var topic = cluster.machine(anyNode()).node().image().topics().byName(place.topic());
         if (topic == null || place.partition() >= topic.partitionCount()) {
             return anyNode();
@@ -197,7 +206,7 @@ final class Site {
     }
 
     /** Empty if the node is down, or has no replica of the topic that has this name now. */
-    Optional<PartitionLog> log(int nodeId, TopicPartition place) {
+    public Optional<PartitionLog> log(int nodeId, TopicPartition place) {
         return Optional.of(nodeId)
                 .filter(id -> id > 0 && cluster.machine(id).node().isServing())
                 .map(id -> cluster.machine(id).node().partition(place))
@@ -205,26 +214,26 @@ final class Site {
                 .filter(log -> log.topicId().equals(cluster.topicId(place.topic())));
     }
 
-    Optional<PartitionLog> leaderLog(TopicPartition place) {
+    public Optional<PartitionLog> leaderLog(TopicPartition place) {
         return log(partition(place).leader(), place);
     }
 
     /** -1 while there is no leader. */
-    long highWatermark(TopicPartition place) {
+    public long highWatermark(TopicPartition place) {
         return leaderLog(place).map(log -> log.view().highWatermark()).orElse(-1L);
     }
 
     /** Null if the topic is not part of a mirror. */
-    MirroredTopic mirrored(String topic) {
+    public MirroredTopic mirrored(String topic) {
         return cluster.newestImage().mirror().topic(topic);
     }
 
-    boolean has(String topic, MirrorTopicState state) {
+    public boolean has(String topic, MirrorTopicState state) {
         return mirrored(topic) != null && mirrored(topic).state() == state;
     }
 
     /** Sends a request once. The callback gets null if there is no response. */
-    <R extends ApiMessage> void send(int nodeId, ApiMessage request, int version, Consumer<R> done) {
+    public <R extends ApiMessage> void send(int nodeId, ApiMessage request, int version, Consumer<R> done) {
         var pool = idle.computeIfAbsent(nodeId, first -> new ArrayDeque<>());
         pool.removeIf(connection -> !connection.isOpen());
         var connection = pool.isEmpty() ? connect(nodeId) : pool.pop();
@@ -247,7 +256,7 @@ final class Site {
     }
 
     /** Sends a request until its response has no error. An error that cannot pass fails the test. */
-    <R extends ApiMessage> void insist(IntSupplier node, ApiMessage request, int version, Consumer<R> done) {
+    public <R extends ApiMessage> void insist(IntSupplier node, ApiMessage request, int version, Consumer<R> done) {
         this.<R>send(node.getAsInt(), request, version, response -> {
             var error = errorOf(response);
             if (error == ErrorCode.NONE || error == ErrorCode.TOPIC_ALREADY_EXISTS) {
@@ -260,22 +269,22 @@ final class Site {
     }
 
     /** Like {@link #insist}, and waits for the response. */
-    <R extends ApiMessage> R ask(IntSupplier node, ApiMessage request, int version) {
+    public <R extends ApiMessage> R ask(IntSupplier node, ApiMessage request, int version) {
         return time.<R>result(
                 this + " answers " + request.getClass().getSimpleName(), done -> insist(node, request, version, done));
     }
 
     /** The same, for any node. */
-    <R extends ApiMessage> R ask(ApiMessage request, int version) {
+    public <R extends ApiMessage> R ask(ApiMessage request, int version) {
         return ask(this::anyNode, request, version);
     }
 
-    void later(Runnable attempt) {
+    public void later(Runnable attempt) {
         events.afterMs(events.between(1, MAX_BACKOFF_MS), attempt);
     }
 
     /** The first error in a response; NETWORK_EXCEPTION if there is no response. */
-    static ErrorCode errorOf(ApiMessage response) {
+    public static ErrorCode errorOf(ApiMessage response) {
         if (response == null) {
             return ErrorCode.NETWORK_EXCEPTION;
         }
@@ -293,7 +302,7 @@ final class Site {
                 .orElse(ErrorCode.NONE);
     }
 
-    static boolean passes(ErrorCode error) {
+    public static boolean passes(ErrorCode error) {
         return switch (error) {
             case NETWORK_EXCEPTION,
                     REQUEST_TIMED_OUT,
@@ -312,7 +321,7 @@ final class Site {
     }
 
     /** The node that leads the one partition of an internal topic, which FindCoordinator creates. */
-    IntSupplier coordinator(boolean ofTransactions) {
+    public IntSupplier coordinator(boolean ofTransactions) {
         var topic = ofTransactions ? "__transaction_state" : "__consumer_offsets";
         if (!cluster.has(topic)) {
             ask(new FindCoordinatorRequest().key("any").keyType((byte) (ofTransactions ? 1 : 0)), 3);

@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.simulation.checkers.Ledger;
+import io.barnabas.broker.simulation.clients.LedgerProducer;
+import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;

@@ -6,6 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.simulation.checkers.RiskCauses;
+import io.barnabas.broker.simulation.clients.LastResortElector;
+import io.barnabas.broker.simulation.clients.MigratingWriter;
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.migration.ClusterRole;
 import io.barnabas.harness.migration.MigrationPromises;
 import io.barnabas.harness.migration.ObservedPermission;

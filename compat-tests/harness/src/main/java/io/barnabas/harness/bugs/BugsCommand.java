@@ -33,8 +33,8 @@ public final class BugsCommand {
     /** Takes an empty folder, and parts of the names of bugs. It runs in the root of the project. */
     public static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
         Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(() -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         var root = Path.of("").toAbsolutePath();
         var all = DeliberateBug.all(root);
         var parts = List.of(args).subList(1, args.length);

@@ -64,7 +64,9 @@ record TestJvm(int slot, Path classes, Duration cpuLimit, List<String> options) 
         // A test that waits for ever uses no CPU time.
         long endNs = System.nanoTime() + cpuLimit.multipliedBy(WALL_TIME_FACTOR).toNanos();
         try {
-            while (cpu.compareTo(cpuLimit) < 0 && System.nanoTime() - endNs < 0 && !process.waitFor(LOOK_MS, TimeUnit.MILLISECONDS)) {
+            while (cpu.compareTo(cpuLimit) < 0
+                    && System.nanoTime() - endNs < 0
+                    && !process.waitFor(LOOK_MS, TimeUnit.MILLISECONDS)) {
                 cpu = process.info().totalCpuDuration().orElse(cpu);
             }
         } finally {

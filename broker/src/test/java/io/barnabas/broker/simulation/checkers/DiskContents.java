@@ -1,0 +1,119 @@
+package io.barnabas.broker.simulation.checkers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedProcess;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.store.LogStore;
+import io.barnabas.storage.store.LogStoreConfig;
+
+/**
+ * The logs that a machine would find if it started now. They are recovered from a copy of its disk. A recovery that
+ * drops intact records would look like a loss, so the files are also read without it.
+ */
+final class DiskContents implements AutoCloseable {
+    private final LogStore logs;
+    private final SimulatedDisk unrecovered;
+
+    DiskContents(SimulatedCluster cluster, SimulatedMachine machine) {
+        var image = cluster.newestImage();
+        var config = LogStoreConfig.builder(
+                        machine.logDirs(), machine.nodeId(), cluster.network().clusterId())
+                .compacted(topic -> image.configs()
+                        .of(ResourceType.TOPIC, topic)
+                        .getOrDefault("cleanup.policy", "")
+                        .contains("compact"))
+                .recordedTopicId(
+                        partition -> cluster.has(partition.topic()) ? cluster.topicId(partition.topic()) : Uuid.ZERO)
+                .recordedIn((partition, directory) -> directory
+                        .id()
+                        .equals(Optional.ofNullable(image.topics().byName(partition.topic()))
+                                .map(topic -> topic.partition(partition.partition()))
+                                .map(replicas -> replicas.directoryOf(machine.nodeId()))))
+                .threads((name, count) -> new SimulatedProcess.IdlePool())
+                .build();
+        unrecovered = machine.copyOfDisk();
+        logs = LogStore.load(config, machine.copyOfDisk(), cluster.events());
+    }
+
+    /** The offset up to which the log of a partition agrees with the committed batches. */
+    long end(TopicIdPartition id, NavigableMap<Long, CommittedRecords.Batch> committed) {
+        var log = logs.log(id.topicPartition())
+                .filter(found -> found.topicId().equals(id.topicId()))
+                .orElse(null);
+        if (log == null) {
+            return 0;
+        }
+        var view = log.view();
+        long end = committed.descendingMap().values().stream()
+                .filter(batch -> batch.nextOffset() <= view.logEndOffset())
+                .filter(batch -> batch.nextOffset() <= view.localStartOffset()
+                        || log.epochAt(batch.nextOffset() - 1).orElse(-1) == batch.leaderEpoch())
+                .mapToLong(CommittedRecords.Batch::nextOffset)
+                .findFirst()
+                .orElse(0);
+        var next = committed.get(end);
+        // After a gap, a compacted log cannot tell what it lacks.
+        if (next != null && end == view.logEndOffset() && !log.config().compact() && hasIntact(log.path(), end, next)) {
+            throw new AssertionError("The recovery of " + id + " drops the intact batch at " + end);
+        }
+        return end;
+    }
+
+    /** Whether the batch lies in a segment, behind nothing but whole batches. */
+    private boolean hasIntact(Path directory, long offset, CommittedRecords.Batch wanted) {
+        try {
+            for (var name : unrecovered.exists(directory) ? unrecovered.list(directory) : List.<String>of()) {
+                if (name.endsWith(".log") && hasIntact(read(directory.resolve(name)), offset, wanted)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ByteBuffer read(Path file) throws IOException {
+        try (var channel = unrecovered.open(file)) {
+            var bytes = ByteBuffer.allocate((int) channel.size());
+            channel.read(bytes, 0);
+            return bytes.flip();
+        }
+    }
+
+    private static boolean hasIntact(ByteBuffer segment, long offset, CommittedRecords.Batch wanted) {
+        for (int at = 0; at + RecordBatch.HEADER_SIZE_BYTES <= segment.limit(); ) {
+            long sizeBytes = RecordBatch.statedSizeBytes(segment, at);
+            if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || at + sizeBytes > segment.limit()) {
+                return false;
+            }
+            var batch = new RecordBatch().wrap(segment, at);
+            if (!batch.crcIsValid()) {
+                return false;
+            }
+            if (batch.baseOffset() == offset) {
+                return batch.crc() == wanted.crc() && batch.partitionLeaderEpoch() == wanted.leaderEpoch();
+            }
+            at += (int) sizeBytes;
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        logs.abandon();
+    }
+}

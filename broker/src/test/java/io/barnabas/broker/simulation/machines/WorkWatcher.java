@@ -1,0 +1,32 @@
+package io.barnabas.broker.simulation.machines;
+
+import java.nio.file.Path;
+
+import io.barnabas.protocol.message.ApiKey;
+
+/** Sees the work of a cluster while it is under way, so that a fault can hit it. */
+public interface WorkWatcher {
+    WorkWatcher NONE = new WorkWatcher() {};
+
+    /** A request is about to be sent. */
+    default void request(ClientConnection connection, ApiKey api, int version) {}
+
+    /** A node is about to use its disk. It may {@link SimulatedMachine#halt} now. */
+    default void diskOperation(SimulatedMachine machine, String operation, Path path) {}
+
+    default WorkWatcher and(WorkWatcher other) {
+        return new WorkWatcher() {
+            @Override
+            public void request(ClientConnection connection, ApiKey api, int version) {
+                WorkWatcher.this.request(connection, api, version);
+                other.request(connection, api, version);
+            }
+
+            @Override
+            public void diskOperation(SimulatedMachine machine, String operation, Path path) {
+                WorkWatcher.this.diskOperation(machine, operation, path);
+                other.diskOperation(machine, operation, path);
+            }
+        };
+    }
+}
