@@ -43,7 +43,7 @@ public abstract class GroupMember extends SimulatedClient {
     final GroupHistory group;
     final String topic;
     final Uuid topicId;
-    private final int commits;
+    private int commits;
     private final TreeSet<Integer> assigned = new TreeSet<>();
     /** The partitions that the member must give up, and when it will. */
     private final Map<Integer, Long> revoking = new TreeMap<>();
@@ -83,6 +83,16 @@ public abstract class GroupMember extends SimulatedClient {
     @Override
     public boolean isDone() {
         return epoch < 0;
+    }
+
+    /** The member leaves or vanishes at its next step. */
+    public void goAway() {
+        commits = 0;
+    }
+
+    /** Whether it has a partition, or the topic has none to spare. */
+    public boolean isSettled() {
+        return epoch > 0 && (!assigned.isEmpty() || cluster.partitionCount(topic) == 1);
     }
 
     public boolean ownsAll() {
@@ -148,7 +158,7 @@ public abstract class GroupMember extends SimulatedClient {
             revoke();
             beat(isLeaving);
         }
-        if (commits < Integer.MAX_VALUE && events.chance(0.015)) {
+        if (!isIdle && commits < Integer.MAX_VALUE && events.chance(0.015)) {
             log("stalls");
             stalledUntilMs = events.nowMs() + events.between(SESSION_TIMEOUT_MS, 2 * SESSION_TIMEOUT_MS);
         }

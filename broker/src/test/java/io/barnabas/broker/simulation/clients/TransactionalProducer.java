@@ -63,6 +63,7 @@ public final class TransactionalProducer extends SimulatedClient {
     private long epochAskedMs;
 
     private long endAskedMs;
+    private long stalledUntilMs;
     /** The highest epoch that the producer has had, by producer id. */
     private final Map<Long, Short> highestEpochs = new HashMap<>();
 
@@ -98,7 +99,7 @@ public final class TransactionalProducer extends SimulatedClient {
 
     @Override
     void step(ClientConnection open) {
-        if (!asked) {
+        if (!asked && events.nowMs() >= stalledUntilMs) {
             if (!found) {
                 asked = true;
                 findCoordinator((byte) 1, toString(), isFound -> {
@@ -119,7 +120,12 @@ public final class TransactionalProducer extends SimulatedClient {
                     write();
                 } else if (wanted == Outcome.UNKNOWN && commit == null && events.chance(0.5)) {
                     commitOffset();
-                } else if (begun == count && leavesLastOpen) {
+                } else if (wanted == Outcome.UNKNOWN && events.chance(0.05)) {
+                    log("stalls, and then ends its transaction");
+                    wanted = events.chance(0.7) ? Outcome.COMMITTED : Outcome.ABORTED;
+                    endAskedMs = events.nowMs();
+                    stalledUntilMs = events.nowMs() + timeoutMs + events.between(-500, 1_500);
+                } else if (wanted == Outcome.UNKNOWN && begun == count && leavesLastOpen) {
                     startAgain();
                 } else {
                     end();

@@ -154,7 +154,7 @@ final class EverythingRun {
         await("the transactions have ended", clients::areDone);
         backups.ifPresent(BackupDrill::finish);
         awaitHealth();
-        if (recipe.has(Ingredient.LONE_FAULTS) && cluster.living().size() == cluster.size()) {
+        if (recipe.has(Ingredient.LONE_FAULTS)) {
             loseOneNodeAtATime(load.targets());
         }
         if (events.chance(0.5) && cluster.living().size() == cluster.size()) {

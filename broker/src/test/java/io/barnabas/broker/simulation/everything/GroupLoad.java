@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation.everything;
 
+import java.util.stream.Stream;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -94,17 +96,26 @@ final class GroupLoad {
         groups.forEach(group -> clients.begin(newReader(group, 1)));
     }
 
-    /** All members have left or vanished, so a new one must get all partitions. */
+    /** All members have left or vanished. Of two new ones, the one that stays must get all partitions. */
     void takeOverAll(SimulatedTime time) {
-        var last = groups.stream()
+        var staying = startIdleMembers();
+        var going = startIdleMembers();
+        time.poll("the last members have partitions", () -> Stream.concat(staying.stream(), going.stream())
+                .allMatch(GroupMember::isSettled));
+        going.forEach(GroupMember::goAway);
+        time.poll("the last members have all partitions", () -> staying.stream().allMatch(GroupMember::ownsAll));
+        staying.forEach(GroupMember::vanish);
+    }
+
+    private List<GroupMember> startIdleMembers() {
+        var started = groups.stream()
                 .map(group -> newMember(group, Integer.MAX_VALUE))
                 .toList();
-        for (var member : last) {
+        for (var member : started) {
             member.commitNoMore();
             member.stepWithin(0);
         }
-        time.poll("the last members have all partitions", () -> last.stream().allMatch(GroupMember::ownsAll));
-        last.forEach(GroupMember::vanish);
+        return started;
     }
 
     void endAudit() {

@@ -65,16 +65,20 @@ final class LoneFaults {
         this.probes = probes;
     }
 
-    /** Brings up to so many faults, each of another kind. Precondition: the cluster has healed, and no node is destroyed. */
+    /** Brings up to so many faults, each of another kind. Precondition: the cluster has healed. */
     void run(int count, Runnable awaitHealth) {
         var kinds = new ArrayList<>(List.of(Kind.values()));
+        if (cluster.living().size() < cluster.size()) {
+            // With a destroyed voter, the quorum needs all others.
+            kinds.retainAll(List.of(Kind.FULL_DISK, Kind.SLOW_DISK, Kind.ALL_DISKS_FULL));
+        }
         Collections.shuffle(kinds, events.random());
         kinds.stream().limit(count).forEach(kind -> run(kind, awaitHealth));
     }
 
     private SimulatedMachine drawVictim(Kind kind) {
         if (events.chance(0.3)) {
-            return cluster.any();
+            return cluster.machine(events.oneOf(cluster.living()));
         }
         boolean isOfDisk = kind.compareTo(Kind.FAILED_DISK) >= 0;
         return cluster.machine(
