@@ -84,11 +84,11 @@ public final class MetadataPromises {
 
     /**
      * Only the newest records reach a follower without the leader's disk. As in Kafka, one that needs a closed segment
-     * waits for that disk with all its partitions, and leaves their ISRs (decision 83).
+     * waits for that disk with all its partitions, and leaves their ISRs (decision 10).
      */
     private boolean waitsForSlowDisk(int follower, int leader) {
         var node = cluster.machine(leader).node();
-        return node.process().hasSlowDisk()
+        return node.process().hasHadSlowDisk()
                 && node.partitions().stream().anyMatch(led -> {
                     var copy = cluster.machine(follower).node().partition(led.name());
                     return led.leadership().local()

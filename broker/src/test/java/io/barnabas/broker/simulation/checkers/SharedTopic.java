@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation.checkers;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -15,6 +18,9 @@ public final class SharedTopic {
     /** So high that faults alone do not use up the deliveries of a record. */
     public static final int DELIVERY_LIMIT = 25;
 
+    private static final String STATE_TOPIC = "__share_group_state";
+
+    private final Set<Integer> withoutState = new HashSet<>();
     private final List<Target> targets;
     private final List<ShareHistory> histories;
     private final EventQueue events;
@@ -57,11 +63,18 @@ public final class SharedTopic {
     /** Whether a loss has touched the creation of the group's state. The group then begins again, or waits for an operator. */
     public boolean mayHaveLostStart(int partition) {
         long firstNs = deliveries(partition).firstDeliveryNs().orElse(events.nanoTime());
-        return losses.touch(SharedTopic::isState, 0, events.msAt(firstNs));
+        return withoutState.contains(partition) || losses.touch(SharedTopic::isState, 0, events.msAt(firstNs));
+    }
+
+    /** The coordinator knows no start. A loss explains that, because the snapshots before the lost one may be pruned. */
+    public void hasNoState(int partition) {
+        if (losses.touchSince(Losses.inTopic(STATE_TOPIC), 0)) {
+            withoutState.add(partition);
+        }
     }
 
     private static boolean isState(TopicIdPartition id) {
-        return id.topic().equals(GroupHistory.TOPIC) || id.topic().equals("__share_group_state");
+        return id.topic().equals(GroupHistory.TOPIC) || id.topic().equals(STATE_TOPIC);
     }
 
     public static String groupOf(String topic) {

@@ -112,6 +112,7 @@ public final class TransactionalProducer extends SimulatedClient {
                 initialize();
             } else if (transaction == null) {
                 transaction = history.begin(toString(), producerId, ++begun);
+                log("begins transaction " + begun + " in epoch " + epoch + " with record " + records);
                 write();
             } else if (!toAdd.isEmpty()) {
                 addPartitions();

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation.everything;
 
+import io.barnabas.protocol.wire.ApiMessage;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,12 +95,12 @@ final class Ambushes implements WorkWatcher {
     }
 
     @Override
-    public void request(ClientConnection connection, ApiKey api, int version) {
+    public void request(ClientConnection connection, ApiMessage request, int version) {
         if (!waiting.isEmpty()) {
             int server = connection.server().nodeId();
             int client =
                     connection.client() == null ? server : connection.client().nodeId();
-            var moment = Moment.of(api);
+            var moment = Moment.of(ApiKey.of(request.apiKey()).orElseThrow());
             if (moment.isPresent() && events.chance(0.25) && springs(moment.orElseThrow())) {
                 // The request has its effect, but the sender does not hear of it.
                 events.afterNs(events.between(0, MAX_LATER_NS / 4), connection::end);

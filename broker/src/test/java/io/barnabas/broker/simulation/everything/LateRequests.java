@@ -1,5 +1,10 @@
 package io.barnabas.broker.simulation.everything;
 
+import io.barnabas.protocol.message.EndTxnRequest;
+import io.barnabas.protocol.message.TxnOffsetCommitRequest;
+import io.barnabas.protocol.message.WriteTxnMarkersRequest;
+import io.barnabas.protocol.wire.ApiMessage;
+
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,8 +19,9 @@ import io.barnabas.protocol.message.ApiKey;
 public final class LateRequests implements WorkWatcher {
     public static final long MAX_MS = 5_000;
 
-    /** With older versions, no broker can tell a late request from one of the producer's next transaction (KIP-890). */
     private static final int VERSION_WITH_OWN_EPOCH = 5;
+
+    private static final int TRANSACTIONS_WITH_OWN_EPOCH = 2;
 
     private static final List<ApiKey> OF_ALL = List.of(
             ApiKey.PRODUCE,
@@ -56,10 +62,9 @@ public final class LateRequests implements WorkWatcher {
     }
 
     @Override
-    public void request(ClientConnection connection, ApiKey api, int version) {
-        boolean isAmbiguous =
-                (api == ApiKey.END_TXN || api == ApiKey.TXN_OFFSET_COMMIT) && version < VERSION_WITH_OWN_EPOCH;
-        if (!isAmbiguous && waiting.remove(api)) {
+    public void request(ClientConnection connection, ApiMessage request, int version) {
+        var api = ApiKey.of(request.apiKey()).orElseThrow();
+        if (!isAmbiguous(request, version) && waiting.remove(api)) {
             long delayMs = events.between(100, events.chance(0.5) ? MAX_MS / 5 : MAX_MS);
             events.log(
                     "network: " + api + " to node " + connection.server().nodeId() + " is late by " + delayMs + " ms");
@@ -67,5 +72,16 @@ public final class LateRequests implements WorkWatcher {
             connection.arriveLate(delayMs);
             recipe.later(delayMs, () -> {});
         }
+    }
+
+    /**
+     * Before KIP-890, all transactions of a producer have one epoch. No broker can then tell a late request from one of
+     * the next transaction.
+     */
+    private static boolean isAmbiguous(ApiMessage request, int version) {
+        return request instanceof WriteTxnMarkersRequest write
+                ? write.markers().stream().anyMatch(marker -> marker.transactionVersion() < TRANSACTIONS_WITH_OWN_EPOCH)
+                : (request instanceof EndTxnRequest || request instanceof TxnOffsetCommitRequest)
+                        && version < VERSION_WITH_OWN_EPOCH;
     }
 }

@@ -127,6 +127,10 @@ final class LoneFaults {
                     .isActive(victim.nodeId()));
         }
         end.run();
+        if (kind == Kind.FULL_DISK || kind == Kind.ALL_DISKS_FULL) {
+            // A broker says that its disk is full until it next looks at it, and that report may be on its way.
+            time.pass(settings.sessionMs / 2);
+        }
         awaitHealth.run();
         if (kind == Kind.PAUSE || kind == Kind.ISOLATION) {
             // The node may become the active controller again, with what it remembers from before.

@@ -160,7 +160,7 @@ public final class ClientConnection {
                 request, version, correlationId, client == null ? "client" : "broker-" + client.nodeId());
         var api = ApiKey.of(request.apiKey()).orElseThrow();
         network.traffic().sent(api, frame.length);
-        network.watcher().request(this, api, version);
+        network.watcher().request(this, request, version);
         var bytes = ByteBuffer.allocate(Integer.BYTES + frame.length)
                 .putInt(frame.length)
                 .put(frame)

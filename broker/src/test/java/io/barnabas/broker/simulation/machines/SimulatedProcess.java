@@ -64,6 +64,7 @@ public final class SimulatedProcess implements BrokerEnvironment {
     private boolean alive = true;
     private boolean paused;
     private boolean isHalted;
+    private boolean hasHadSlowDisk;
     private int depth;
     private QuotaManager quotas = QuotaManager.NONE;
     private boolean ran;
@@ -125,11 +126,12 @@ public final class SimulatedProcess implements BrokerEnvironment {
         maxDiskNs = slow ? MAX_SLOW_DISK_NS : MAX_DISK_NS;
     }
 
-    public boolean hasSlowDisk() {
-        return maxDiskNs > MAX_DISK_NS;
+    public boolean hasHadSlowDisk() {
+        return hasHadSlowDisk;
     }
 
     public void slowDownTo(long maxMs) {
+        hasHadSlowDisk = true;
         maxDiskNs = TimeUnit.MILLISECONDS.toNanos(maxMs);
     }
 

@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation.machines;
 
+import io.barnabas.protocol.wire.ApiMessage;
+
 import java.nio.file.Path;
 
 import io.barnabas.protocol.message.ApiKey;
@@ -9,7 +11,7 @@ public interface WorkWatcher {
     WorkWatcher NONE = new WorkWatcher() {};
 
     /** A request is about to be sent. */
-    default void request(ClientConnection connection, ApiKey api, int version) {}
+    default void request(ClientConnection connection, ApiMessage request, int version) {}
 
     /** A node is about to use its disk. It may {@link SimulatedMachine#halt} now. */
     default void diskOperation(SimulatedMachine machine, String operation, Path path) {}
@@ -17,9 +19,9 @@ public interface WorkWatcher {
     default WorkWatcher and(WorkWatcher other) {
         return new WorkWatcher() {
             @Override
-            public void request(ClientConnection connection, ApiKey api, int version) {
-                WorkWatcher.this.request(connection, api, version);
-                other.request(connection, api, version);
+            public void request(ClientConnection connection, ApiMessage request, int version) {
+                WorkWatcher.this.request(connection, request, version);
+                other.request(connection, request, version);
             }
 
             @Override
