@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation.checkers;
 
+import java.util.Set;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -108,6 +110,10 @@ public final class CommittedLog {
 
     public long end() {
         return cluster.committed().end(id);
+    }
+
+    boolean hasOpen(Set<String> ids) {
+        return open.stream().anyMatch(record -> ids.contains(record.id));
     }
 
     /** The ids of all records without a transaction or of a committed one. */

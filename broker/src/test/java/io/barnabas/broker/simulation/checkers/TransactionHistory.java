@@ -1,5 +1,8 @@
 package io.barnabas.broker.simulation.checkers;
 
+import io.barnabas.broker.simulation.clients.Target;
+import java.util.LinkedHashSet;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +51,7 @@ public final class TransactionHistory {
         private final long producerId;
         private final long beganMs = events.nowMs();
         private final Set<TopicIdPartition> partitions = new HashSet<>();
+        private final Set<CommittedLog> logs = new LinkedHashSet<>();
         private final Set<String> values = new HashSet<>();
         /** When all its markers were certainly committed. */
         private long finishedMs = Long.MAX_VALUE;
@@ -62,8 +66,9 @@ public final class TransactionHistory {
             this.number = number;
         }
 
-        public void sent(TopicIdPartition partition, String value) {
-            partitions.add(partition);
+        public void sent(Target target, String value) {
+            partitions.add(target.id());
+            target.history().log().ifPresent(logs::add);
             values.add(value);
             byValue.put(value, this);
         }
@@ -85,6 +90,14 @@ public final class TransactionHistory {
                                     || (offset >= 0 && id.topic().equals(GroupHistory.TOPIC)),
                             beganMs,
                             finishedMs);
+        }
+
+        private void checkMarkers() {
+            for (var log : logs) {
+                if (log.hasOpen(values) && !isTouched()) {
+                    throw new AssertionError(this + " is finished, but " + log + " has not committed its marker");
+                }
+            }
         }
 
         /** Precondition: all records are known. */
@@ -124,8 +137,9 @@ public final class TransactionHistory {
     /** Called when a coordinator has shown that it has finished the transactions of a producer before this one. */
     public void finishedBefore(String producer, int number) {
         for (var transaction : transactions) {
-            if (transaction.producer.equals(producer) && transaction.number < number) {
-                transaction.finishedMs = Math.min(transaction.finishedMs, events.nowMs());
+            if (transaction.producer.equals(producer) && transaction.number < number && transaction.finishedMs == Long.MAX_VALUE) {
+                transaction.finishedMs = events.nowMs();
+                transaction.checkMarkers();
             }
         }
     }

@@ -259,7 +259,7 @@ public final class TransactionalProducer extends SimulatedClient {
             records += size;
             values.forEach(value -> {
                 target.history().sent(value, true);
-                transaction.sent(target.id(), value);
+                transaction.sent(target, value);
             });
             int sequence = nextSequences.merge(target, size, Integer::sum) - size;
             var write = new TransactionalWrite(
