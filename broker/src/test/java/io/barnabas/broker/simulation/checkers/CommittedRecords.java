@@ -309,6 +309,11 @@ public final class CommittedRecords {
         return committed.computeIfAbsent(partition, id -> new TreeMap<>());
     }
 
+    /** The highest that a replica has had. */
+    long highWatermark(TopicIdPartition partition) {
+        return highWatermarks.getOrDefault(partition, 0L);
+    }
+
     /** The offset after the last record that is certainly committed. */
     public long end(TopicIdPartition partition) {
         var known = committed.get(partition);

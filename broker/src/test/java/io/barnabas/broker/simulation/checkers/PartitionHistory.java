@@ -112,8 +112,14 @@ public final class PartitionHistory {
                 acknowledged(value, offset);
             } else if (!log.cluster().losses().excuse("acknowledgements", isInDoubt(leader, offset))) {
                 boolean isThere = offset < 0 ? byOffset.containsValue(value) : value.equals(byOffset.get(offset));
-                // The store may have kept what all disks have lost.
-                if (!isThere && !(offset < log.end() && log.at(offset) == null && mayHaveLost)) {
+                // The store may have kept what all disks have lost, and nobody can read a log that has gone offline.
+                boolean isUnseen = offset >= 0
+                        && log.at(offset) == null
+                        && ((offset < log.end() && mayHaveLost)
+                                || offset < log.cluster().committed().highWatermark(log.id()));
+                if (isUnseen) {
+                    acknowledged(value, offset);
+                } else if (!isThere) {
                     throw failure("has acknowledged " + value + " at " + offset + ", where it has committed "
                             + log.at(offset));
                 }

@@ -92,7 +92,8 @@ final class TransactionalWrite extends PartitionClient {
         log(error + " for " + values);
         moveOn(error);
         boolean isForgotten = error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER || error == ErrorCode.UNKNOWN_PRODUCER_ID;
-        if (isForgotten && !abandoned) {
+        // A replica that begins after deleted records does not know the earlier batches of the transaction.
+        if (isForgotten && !abandoned && !(sequence > 0 && target.history().mayBeDeleted(0))) {
             target.history().forgotten(toString(), values, epochSinceMs, List.of());
         }
         refused = isForgotten || TransactionalProducer.endsTransaction(error);
