@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.recovery.ProducerRebuild;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
@@ -24,6 +25,7 @@ final class CompactedSegments {
         }
         var directory = log.context.directory();
         directory.ensureOnline();
+        secureProducersAfter(old, nowMs);
         long deleteMs = nowMs + log.config.fileDeleteDelayMs();
         try {
             cleaned.rename(SegmentNames.CLEANED, SegmentNames.SWAP);
@@ -41,6 +43,22 @@ final class CompactedSegments {
             return true;
         } catch (IOException e) {
             throw log.failed("swap compacted segments of", e);
+        }
+    }
+
+    /**
+     * A recovery that began with an older snapshot would miss the markers that compaction removes, and their
+     * transactions would stay open forever. A full disk does not stop the compaction, which may be what frees it.
+     */
+    private void secureProducersAfter(List<Segment> old, long nowMs) throws StorageException {
+        var segments = log.chain.all();
+        long end = segments.get(segments.indexOf(old.get(old.size() - 1)) + 1).baseOffset();
+        try {
+            ProducerRebuild.ensureSnapshot(log.producers, segments, log.localStartOffset, end, nowMs);
+        } catch (IOException e) {
+            if (!log.context.directory().isFullOrOutOfDescriptors(e)) {
+                throw log.failed("write the producer snapshot of", e);
+            }
         }
     }
 

@@ -471,6 +471,11 @@ public final class ProducerLedger {
         snapshots.tieredFile().write(encode(offset));
     }
 
+    /** Whether a recovery could fall back to a snapshot below an offset, whose producers may have expired since. */
+    public boolean hasSnapshotBelow(long offset) throws IOException {
+        return snapshots.oldest().orElse(offset) < offset;
+    }
+
     /** Makes the snapshot at an offset durable, if there is one. */
     public void forceSnapshot(long offset) throws IOException {
         snapshots.force(offset);

@@ -84,7 +84,7 @@ public final class ProducerRebuild {
     public static void ensureSnapshot(
             ProducerLedger producers, List<Segment> segments, long logStartOffset, long offset, long nowMs)
             throws IOException {
-        if (producers.producerCount() == 0 || offset < logStartOffset) {
+        if (offset < logStartOffset || (producers.producerCount() == 0 && !producers.hasSnapshotBelow(offset))) {
             return;
         }
         var earlier = producers.earlier(logStartOffset, offset, nowMs);
