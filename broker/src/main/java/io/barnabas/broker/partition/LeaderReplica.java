@@ -235,7 +235,7 @@ final class LeaderReplica {
      */
     private void commit(long offset, int writtenBytes, int committedBytes) {
         var before = partition.log().view();
-        boolean advanced = partition.log().advanceHighWatermark(belowPause(offset));
+        boolean advanced = partition.log().advanceHighWatermark(belowPause(writing.belowStaged(offset)));
         if (advanced || writtenBytes > 0) {
             // First, so that a fetch finds all records that were acknowledged before it.
             partition.waiters().changed();
@@ -356,10 +356,10 @@ final class LeaderReplica {
         if (acks.areWaiting()) {
             var view = partition.log().view();
             // Unlike the high watermark, acks=1 does not depend on min.insync.replicas.
-            acks.completeBelow(belowPause(
-                    acks.areDelayed() && followers != null
-                            ? followers.committedOffset(view.logEndOffset(), view.highWatermark(), 1)
-                            : view.logEndOffset()));
+            long end = acks.areDelayed() && followers != null
+                    ? followers.committedOffset(view.logEndOffset(), view.highWatermark(), 1)
+                    : view.logEndOffset();
+            acks.completeBelow(belowPause(writing.belowStaged(end)));
         }
     }
 

@@ -18,6 +18,9 @@ final class StagedAppends {
     private final Partition partition;
 
     private boolean touched;
+    /** The published end of the log when this drain first touched it. */
+    private long endBeforeDrain;
+
     private int stagedBytes;
     /** How much of the current drain's staged records has been written. Stays NOT if the write fails. */
     private Written written = Written.NOT;
@@ -32,8 +35,17 @@ final class StagedAppends {
     void touch() {
         if (!touched) {
             touched = true;
+            endBeforeDrain = partition.log().view().logEndOffset();
             partition.worker().touch(partition);
         }
+    }
+
+    /**
+     * Worker only. Limits an offset to the records of earlier drains. A roll or a flush may publish those of this drain
+     * early, but they are not durable before its end, and the journal still needs the buffers of their requests.
+     */
+    long belowStaged(long offset) {
+        return touched ? Math.min(offset, endBeforeDrain) : offset;
     }
 
     /** Counts bytes that the leader has staged since the last drain whose records were kept. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -138,6 +139,24 @@ class FailingCommitTest {
         append(first);
         runAll();
         assertEquals(ErrorCode.KAFKA_STORAGE_ERROR, outcomes.get(2));
+    }
+
+    /** A task that ends the segment, as retention does, writes the staged records before the end of the drain. */
+    @Test
+    void aReviewOfTheFollowersAcknowledgesNothingBeforeTheJournal() {
+        var aloneInSync = new Leadership(1, 0, true, List.of(1, 2), List.of(1), 0);
+        partitions.createOrUpdate(new TopicIdPartition(new Uuid(1, 2), "t", 0), aloneInSync, DURABLE, 1);
+        runAll();
+        var partition = partitions.find(new TopicPartition("t", 0));
+        failNext("openOrCreate", "barnabas-journal-", new OutOfMemoryError("on purpose"));
+        append(partition);
+        partition
+                .worker()
+                .execute(() -> assertDoesNotThrow(() -> partition.log().skipTo(1, 0)));
+        partition.worker().execute(() -> partition.leading().reviewFollowers());
+        runAll();
+        assertEquals(List.of(ErrorCode.KAFKA_STORAGE_ERROR), outcomes);
+        assertEquals(0, partition.log().view().highWatermark());
     }
 
     /** The flush of records that are not in the journal fails. The commit continues because of another partition. */
