@@ -89,7 +89,7 @@ public final class BackupPromises {
                 incomplete.timeMs(), reportedTimeMs(node), () -> "The metrics of " + node + " count " + incomplete);
     }
 
-    /** @param restored some or all topics of one backup */
+    /** Checks some or all restored topics of one backup. */
     public void checkRestore(ListedBackup backup, Map<WriteLedger, RestoredTopic> restored) {
         restored.forEach((ledger, topic) -> {
             events.log("restored from " + backup.name() + ": " + topic.name() + " with group offset "

@@ -1,13 +1,12 @@
 package io.barnabas.broker.simulation.checkers;
 
-import java.util.Set;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 

@@ -43,7 +43,9 @@ public final class MetadataPromises {
 
     private void checkBrokers(Set<Integer> faulty) {
         for (var broker : cluster.newestImage().cluster().brokers()) {
-            if (broker.fenced() && !faulty.contains(broker.id()) && cluster.living().contains(broker.id())) {
+            if (broker.fenced()
+                    && !faulty.contains(broker.id())
+                    && cluster.living().contains(broker.id())) {
                 throw new AssertionError("Broker " + broker.id() + " is fenced for a fault of " + faulty);
             }
         }

@@ -1,9 +1,8 @@
 package io.barnabas.broker.simulation.checkers;
 
 import java.util.HashSet;
-import java.util.Set;
-
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 

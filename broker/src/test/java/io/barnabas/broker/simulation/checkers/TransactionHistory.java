@@ -1,17 +1,16 @@
 package io.barnabas.broker.simulation.checkers;
 
-import io.barnabas.broker.simulation.clients.Target;
-import java.util.LinkedHashSet;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.simulation.clients.Target;
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.protocol.TopicIdPartition;
@@ -137,7 +136,9 @@ public final class TransactionHistory {
     /** Called when a coordinator has shown that it has finished the transactions of a producer before this one. */
     public void finishedBefore(String producer, int number) {
         for (var transaction : transactions) {
-            if (transaction.producer.equals(producer) && transaction.number < number && transaction.finishedMs == Long.MAX_VALUE) {
+            if (transaction.producer.equals(producer)
+                    && transaction.number < number
+                    && transaction.finishedMs == Long.MAX_VALUE) {
                 transaction.finishedMs = events.nowMs();
                 transaction.checkMarkers();
             }

@@ -31,7 +31,7 @@ import io.barnabas.storage.remote.UploadedLog;
  * equal to the committed records. An uploaded record must never change, and no object that the pointer names may go.
  */
 public final class UploadedRecords {
-    /** @param isAborted by the index of its upload */
+    /** A batch in the store. The index of its upload says whether it is aborted. */
     public record UploadedBatch(
             long producerId,
             long baseOffset,
@@ -41,7 +41,7 @@ public final class UploadedRecords {
             boolean isAborted,
             List<Record> records) {}
 
-    /** @param keys of its objects */
+    /** An upload, with the keys of its objects. */
     public record Upload(UploadSummary line, UploadIndex index, List<String> keys, List<UploadedBatch> batches) {}
 
     private final SimulatedCluster cluster;

@@ -45,7 +45,7 @@ public final class WatchedTopic {
         return uploaded;
     }
 
-    /** @param rule says whether the brokers may now begin the log at an offset, without a client's request */
+    /** The rule says whether the brokers may now begin the log at an offset, without a client's request. */
     public void mayExpire(LongPredicate rule) {
         mayExpireBelow = rule;
     }

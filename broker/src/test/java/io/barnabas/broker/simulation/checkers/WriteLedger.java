@@ -28,7 +28,7 @@ public final class WriteLedger {
 
     private final LongPredicate isTouchedSince;
 
-    /** @param input the position in its source from which the application has made this record */
+    /** A written record. The input is the position in its source from which the application has made it. */
     public record Write(long offset, TopicClient.KeyValue record, long input, long sentMs, long acknowledgedMs) {}
 
     public WriteLedger(SimulatedCluster cluster, String topic, Map<String, String> configs) {

@@ -58,7 +58,8 @@ public final class ReplicaAudit extends SimulatedClient {
             }
             done = position >= cluster.committed().end(target.id());
             if (position == before) {
-                log("waits at " + position + " in " + replica.log().view() + ": " + replica.log().activeProducers());
+                log("waits at " + position + " in " + replica.log().view() + ": "
+                        + replica.log().activeProducers());
             }
             if (done) {
                 checkEpochs(replica);

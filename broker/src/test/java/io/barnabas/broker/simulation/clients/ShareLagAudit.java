@@ -77,7 +77,9 @@ public final class ShareLagAudit extends SimulatedClient {
             topic.hasNoState(part.partitionIndex());
         }
         // A group may have finished more records than a loss has left.
-        boolean isAhead = part.startOffset() >= 0 && part.lag() < 0 && cluster.losses().touchSince(Losses.inTopic(topic.name()), 0);
+        boolean isAhead = part.startOffset() >= 0
+                && part.lag() < 0
+                && cluster.losses().touchSince(Losses.inTopic(topic.name()), 0);
         return (part.errorCode() == ErrorCode.NONE.code() && (part.lag() == 0 || isAhead))
                 || cluster.losses().excuse("lags of share groups", topic.mayHaveLostStart(part.partitionIndex()));
     }

@@ -1,7 +1,5 @@
 package io.barnabas.broker.simulation.everything;
 
-import io.barnabas.protocol.wire.ApiMessage;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +16,7 @@ import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.machines.WorkWatcher;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /**
  * Faults that wait for a {@link Moment}, and then hit a node that takes part in it. At a disk, the node crashes between two

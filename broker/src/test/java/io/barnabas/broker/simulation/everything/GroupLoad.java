@@ -1,11 +1,10 @@
 package io.barnabas.broker.simulation.everything;
 
-import java.util.stream.Stream;
-
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.simulation.checkers.GroupHistory;
 import io.barnabas.broker.simulation.clients.ClassicMember;

@@ -1,10 +1,5 @@
 package io.barnabas.broker.simulation.everything;
 
-import io.barnabas.protocol.message.EndTxnRequest;
-import io.barnabas.protocol.message.TxnOffsetCommitRequest;
-import io.barnabas.protocol.message.WriteTxnMarkersRequest;
-import io.barnabas.protocol.wire.ApiMessage;
-
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,6 +9,10 @@ import io.barnabas.broker.simulation.machines.ClientConnection;
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.WorkWatcher;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.EndTxnRequest;
+import io.barnabas.protocol.message.TxnOffsetCommitRequest;
+import io.barnabas.protocol.message.WriteTxnMarkersRequest;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /** Holds a request back in the network, so that it arrives after its sender has given up and has sent it again. */
 public final class LateRequests implements WorkWatcher {

@@ -61,7 +61,7 @@ public final class SimulatedStore implements ObjectStore {
         return new StoreConnection(this, process);
     }
 
-    /** @param watcher gets each call of a node that has had its effect */
+    /** Tells the watcher each call of a node that has had its effect. */
     public void watch(Consumer<StoreCall> watcher) {
         watchers.add(watcher);
     }

@@ -1,10 +1,8 @@
 package io.barnabas.broker.simulation.machines;
 
-import io.barnabas.protocol.wire.ApiMessage;
-
 import java.nio.file.Path;
 
-import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /** Sees the work of a cluster while it is under way, so that a fault can hit it. */
 public interface WorkWatcher {

@@ -40,7 +40,7 @@ public final class RiskCauses {
         return one.startsWith(other.replace("*", "")) || other.startsWith(one.replace("*", ""));
     }
 
-    /** @param acceptance a value of {@code --accept} */
+    /** Requires a cause for the risk that a value of {@code --accept} names. */
     public void require(String acceptance, String sentence) {
         var risk = acceptance.split(":", 2)[0];
         assertTrue(

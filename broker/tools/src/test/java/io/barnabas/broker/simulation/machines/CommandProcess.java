@@ -39,7 +39,7 @@ public final class CommandProcess implements ClientClock, CommandOutput {
         beganMs = events.nowMs();
     }
 
-    /** @param when is asked before each request, and with null before each pause, until it says yes */
+    /** Asks {@code when} before each request, and with null before each pause, until it says yes. */
     public void plan(Predicate<ApiMessage> when, Consumer<CommandProcess> what) {
         moment = when;
         accident = what;
