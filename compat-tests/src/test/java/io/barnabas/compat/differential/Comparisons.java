@@ -16,7 +16,6 @@ import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.Extras;
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
-import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 
@@ -64,11 +63,9 @@ final class Comparisons {
      * @param whenEqual gets the transcript of each scenario that has passed
      */
     Stream<DynamicTest> of(List<Scenario> scenarios, BiConsumer<Scenario, List<String>> whenEqual) {
-        var wanted = WANTED.pattern().isEmpty()
-                ? TestSize.sample(scenarios, (scenarios.size() + 2) / 3)
-                : scenarios.stream()
-                        .filter(scenario -> WANTED.matcher(scenario.name()).find())
-                        .toList();
+        var wanted = scenarios.stream()
+                .filter(scenario -> WANTED.matcher(scenario.name()).find())
+                .toList();
         return IntStream.range(0, wanted.size())
                 .mapToObj(i -> limited(wanted.get(i).name(), () -> {
                     var scenario = wanted.get(i);

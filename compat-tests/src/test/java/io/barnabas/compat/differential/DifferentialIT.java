@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
-import io.barnabas.harness.TestSize;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -55,7 +54,7 @@ class DifferentialIT {
                         lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
                     }
                 });
-        return Comparisons.WANTED.pattern().isEmpty() && !TestSize.isSmall()
+        return Comparisons.WANTED.pattern().isEmpty()
                 ? Stream.concat(
                         comparisons,
                         Stream.of(DynamicTest.dynamicTest(
