@@ -21,7 +21,8 @@ final class LogCuts {
     /** A backup asks every few seconds, so one that is silent for this long has ended. */
     private static final long ABANDONED_MS = 10_000;
 
-    private record AskedCut(LogCut cut, long askedMs, boolean isAwaited) {}
+    /** @param wantedStart the log start that clients had asked for before the cut */
+    private record AskedCut(LogCut cut, long wantedStart, long askedMs, boolean isAwaited) {}
 
     private record PausedCut(Uuid id, long offset, CommitPause pause, Timer.Deadline expiry) {}
 
@@ -38,7 +39,7 @@ final class LogCuts {
     }
 
     /** On the worker, while nothing is staged. Without a time for the pause, the commits go on. */
-    synchronized LogCut note(Uuid id, int pauseMs) {
+    synchronized LogCut note(Uuid id, int pauseMs, long wantedStart) {
         // The log end, because a new leader may not know the high watermark yet.
         var cut = new LogCut(
                 replica.log().view().logEndOffset(),
@@ -50,7 +51,7 @@ final class LogCuts {
                     .schedule(pauseMs, () -> replica.partition().worker().execute(pause::end));
             paused = new PausedCut(id, cut.offset(), pause, expiry);
         }
-        return keep(id, cut, false);
+        return keep(id, cut, wantedStart, false);
     }
 
     /** The transactions in a copy belong to the coordinators of another cluster. */
@@ -91,15 +92,15 @@ final class LogCuts {
     synchronized Optional<LogCut> await(Uuid id) {
         return Optional.ofNullable(cuts.get(id))
                 .filter(known -> known.cut.offset() <= replica.log().view().logEndOffset())
-                .map(known -> keep(id, known.cut, true));
+                .map(known -> keep(id, known.cut, known.wantedStart, true));
     }
 
-    private LogCut keep(Uuid id, LogCut cut, boolean isAwaited) {
+    private LogCut keep(Uuid id, LogCut cut, long wantedStart, boolean isAwaited) {
         cuts.remove(id);
         if (cuts.size() == MAX_CUTS) {
             cuts.remove(cuts.keySet().iterator().next());
         }
-        cuts.put(id, new AskedCut(cut, context.clock().steadyMs(), isAwaited));
+        cuts.put(id, new AskedCut(cut, wantedStart, context.clock().steadyMs(), isAwaited));
         return cut;
     }
 
@@ -118,9 +119,15 @@ final class LogCuts {
         return open().stream().anyMatch(each -> each.isAwaited && each.cut.offset() <= stableOffset);
     }
 
-    /** Whether a backup still needs the records that the groups had not read when it began. */
-    boolean holdsLogStart() {
-        return open().stream().anyMatch(each -> context.clock().steadyMs() - each.askedMs < ABANDONED_MS);
+    /**
+     * Lowers a wanted log start while a backup needs the records that the groups had not read when it began. It holds no
+     * earlier deletion back, or backups that follow each other closely would put one off forever.
+     */
+    long allowedStart(long wanted) {
+        return open().stream()
+                .filter(each -> context.clock().steadyMs() - each.askedMs < ABANDONED_MS)
+                .mapToLong(AskedCut::wantedStart)
+                .reduce(wanted, Math::min);
     }
 
     /** Ends the cuts that are reached. The log has no records between the tiered end and {@code gapEnd}. */

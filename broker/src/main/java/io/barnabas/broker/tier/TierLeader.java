@@ -102,7 +102,7 @@ public final class TierLeader {
      */
     public CompletableFuture<LogCut> cut(Uuid id, int pauseMs) {
         return replica.changeLog(() -> {
-            var cut = cuts.note(id, pointer.isCurrent() ? pauseMs : 0);
+            var cut = cuts.note(id, pointer.isCurrent() ? pauseMs : 0, wantedStart.get());
             if (!pointer.isCurrent()) {
                 cuts.close();
             }
@@ -221,7 +221,7 @@ public final class TierLeader {
     private void commitStart() {
         // Before the pointer, because local retention may pass the end of an older one.
         long localStart = replica.log().view().localStartOffset();
-        long wanted = cuts.holdsLogStart() ? 0 : wantedStart.get();
+        long wanted = cuts.allowedStart(wantedStart.get());
         UnaryOperator<TierPointer> change = latest -> withStart(latest, wanted, localStart);
         var now = pointer.get();
         if (change.apply(now) != null && starts.mayBegin()) {

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.broker.BrokerServer;
+import io.barnabas.broker.partition.TieredReplica;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -109,6 +112,26 @@ class TieredMishapsIT {
             resumed.complete(null);
         }
         assertKeepsAll("orders", 6);
+    }
+
+    /** Behind a hanging transaction no cut is ever reached, and each backup begins before the last cut is abandoned. */
+    @Test
+    void aDeletionWaitsOnlyForTheBackupsThatBeganBeforeIt() throws Exception {
+        start();
+        topics.create("orders", KEEPS_ALL);
+        writeSegments("orders", 0, 6);
+        topics.await("orders", OffsetSpec.latestTiered(), 4);
+        var leader = leader();
+        leader.cut(new Uuid(1, 0), 0).join();
+        leader.raiseLogStart(2);
+        var backups = new AtomicLong();
+        var log = ((TieredReplica) get(leader, "replica")).log();
+        Wait.until(() -> {
+            leader.cut(new Uuid(1, backups.incrementAndGet()), 0).join();
+            leader.soon();
+            return log.view().logStartOffset() == 2;
+        });
+        assertTrue(backups.get() >= 3, "the first cut has held the log start until later ones replaced it");
     }
 
     @Test
