@@ -1,7 +1,9 @@
 package io.barnabas.broker.simulation.checkers;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
@@ -16,6 +18,8 @@ public final class PartitionOwners {
     private final String groupId;
     private final List<Hold> holds = new ArrayList<>();
     private final List<Overlap> overlaps = new ArrayList<>();
+    /** When the coordinator of each leader epoch first accepted a request. */
+    private final Map<Integer, Long> loadedMs = new HashMap<>();
 
     private record Hold(String member, int partition, long askedMs, long sinceMs) {}
 
@@ -49,8 +53,15 @@ public final class PartitionOwners {
         overlaps.removeIf(overlap -> overlap.first.member.equals(member));
     }
 
-    /** The rightful coordinator has accepted a request of this time from a member. */
-    public void confirmed(String member, long askedMs) {
+    /** Whether the coordinator had shown by then that it has loaded the group. */
+    public boolean wasLoaded(ReplicaView asked) {
+        return loadedMs.getOrDefault(asked.leaderEpoch(), Long.MAX_VALUE) < asked.timeMs();
+    }
+
+    /** The rightful coordinator has accepted a request from a member. */
+    public void confirmed(String member, ReplicaView asked) {
+        long askedMs = asked.timeMs();
+        loadedMs.putIfAbsent(asked.leaderEpoch(), events.nowMs());
         for (var overlap : overlaps) {
             if (overlap.first.member.equals(member)
                     && overlap.second.sinceMs < askedMs

@@ -9,10 +9,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.simulation.checkers.GroupHistory;
+import io.barnabas.broker.simulation.checkers.ReplicaView;
 import io.barnabas.broker.simulation.machines.ClientConnection;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.OffsetCommitRequest;
 import io.barnabas.protocol.message.OffsetCommitResponse;
 import io.barnabas.protocol.message.OffsetFetchRequest;
@@ -67,6 +69,8 @@ public abstract class GroupMember extends SimulatedClient {
     private long inDoubtUntilMs;
     /** When the request was sent whose response is being handled; −1 unless the rightful coordinator answers. */
     private long answeredMs;
+    /** The coordinator when the last answered request was sent. */
+    private ReplicaView askedIn;
 
     private record Membership(String memberId, int epoch, long sinceMs) {}
 
@@ -192,7 +196,11 @@ public abstract class GroupMember extends SimulatedClient {
                 response -> {
                     var error = ErrorCode.of(errorCode.apply(response));
                     if (error == ErrorCode.NONE) {
-                        confirmed();
+                        // As in Kafka, a coordinator that is still loading accepts every classic heartbeat.
+                        if (!(request instanceof HeartbeatRequest)
+                                || group.owners().wasLoaded(askedIn)) {
+                            confirmed();
+                        }
                         lastBeatMs = answeredMs;
                         handler.accept(response);
                         owned().forEach(partition -> hadIn.put(partition, new Membership(memberId, epoch, joinedMs)));
@@ -220,6 +228,7 @@ public abstract class GroupMember extends SimulatedClient {
                 version,
                 response -> {
                     asked = false;
+                    askedIn = before;
                     answeredMs = before.hasLedUntil(viewOfCoordinator(group.groupId())) ? before.timeMs() : -1;
                     if (!isDone()) {
                         handler.accept(response);
@@ -230,7 +239,7 @@ public abstract class GroupMember extends SimulatedClient {
 
     private void confirmed() {
         if (answeredMs >= 0) {
-            group.owners().confirmed(toString(), answeredMs);
+            group.owners().confirmed(toString(), askedIn);
         }
     }
 

@@ -15,7 +15,6 @@ import io.barnabas.broker.simulation.machines.SimulatedProcess;
 import io.barnabas.broker.simulation.machines.SimulatedStore.CallKind;
 import io.barnabas.broker.simulation.machines.WorkWatcher;
 import io.barnabas.metadata.image.PartitionImage;
-import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -99,7 +98,7 @@ final class Ambushes implements WorkWatcher {
             int server = connection.server().nodeId();
             int client =
                     connection.client() == null ? server : connection.client().nodeId();
-            var moment = Moment.of(ApiKey.of(request.apiKey()).orElseThrow());
+            var moment = Moment.of(WorkWatcher.apiOf(request));
             if (moment.isPresent() && events.chance(0.25) && springs(moment.orElseThrow())) {
                 // The request has its effect, but the sender does not hear of it.
                 events.afterNs(events.between(0, MAX_LATER_NS / 4), connection::end);

@@ -62,7 +62,7 @@ public final class LateRequests implements WorkWatcher {
 
     @Override
     public void request(ClientConnection connection, ApiMessage request, int version) {
-        var api = ApiKey.of(request.apiKey()).orElseThrow();
+        var api = WorkWatcher.apiOf(request);
         if (!isAmbiguous(request, version) && waiting.remove(api)) {
             long delayMs = events.between(100, events.chance(0.5) ? MAX_MS / 5 : MAX_MS);
             events.log(

@@ -2,11 +2,20 @@ package io.barnabas.broker.simulation.machines;
 
 import java.nio.file.Path;
 
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ForwardToControllerRequest;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /** Sees the work of a cluster while it is under way, so that a fault can hit it. */
 public interface WorkWatcher {
     WorkWatcher NONE = new WorkWatcher() {};
+
+    /** The API of a request, or of the request that it carries to a controller. */
+    static ApiKey apiOf(ApiMessage request) {
+        short key =
+                request instanceof ForwardToControllerRequest envelope ? envelope.requestApiKey() : request.apiKey();
+        return ApiKey.of(key).orElseThrow();
+    }
 
     /** A request is about to be sent. */
     default void request(ClientConnection connection, ApiMessage request, int version) {}
