@@ -12,7 +12,6 @@ import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Obstacle;
-import io.barnabas.storage.log.OffsetGaps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,20 +128,9 @@ public final class FollowerReplica {
      *     with the reason why not
      */
     public void truncateTo(long offset, Consumer<String> done) {
-        cut(offset, 0, () -> partition.log().truncateTo(beforeGap(offset), nowMs()), done);
-    }
-
-    /**
-     * A compacted log counts a gap to the epoch before it, although its records may have had the diverging epoch. The
-     * leader may then have others at these offsets.
-     */
-    private long beforeGap(long offset) throws StorageException {
         var log = partition.log();
-        try {
-            return log.config().compact() ? OffsetGaps.startBefore(log.view(), offset) : offset;
-        } catch (IOException e) {
-            throw log.directory().failUnlessOutOfDescriptors("Cannot read " + partition, e);
-        }
+        // The offsets of a gap may have had the diverging epoch, so the leader may have other records there.
+        cut(offset, 0, () -> log.truncateTo(log.startOfGapBefore(offset), nowMs()), done);
     }
 
     /**

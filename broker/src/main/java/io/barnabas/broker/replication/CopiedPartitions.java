@@ -168,11 +168,15 @@ final class CopiedPartitions {
 
     private FetchPartition state(FollowedPartition copy) {
         var log = copy.partition.log();
+        int lastEpoch = log.latestEpoch().orElse(-1);
+        // The leader needs it only for the records of earlier leaders. Each change of it would make a request longer.
+        long highWatermark = lastEpoch < copy.leaderEpoch ? log.view().highWatermark() : Long.MAX_VALUE;
         return new FetchPartition()
+                .highWatermark(highWatermark)
                 .partition(copy.partition.id().partition())
                 .currentLeaderEpoch(copy.leaderEpoch)
                 .fetchOffset(log.view().logEndOffset())
-                .lastFetchedEpoch(log.latestEpoch().orElse(-1))
+                .lastFetchedEpoch(lastEpoch)
                 .logStartOffset(log.view().logStartOffset())
                 .partitionMaxBytes(settings.maxPartitionBytes());
     }

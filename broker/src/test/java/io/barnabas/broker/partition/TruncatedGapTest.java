@@ -36,7 +36,7 @@ class TruncatedGapTest {
             partitions.createOrUpdate(
                     new TopicIdPartition(new Uuid(1, 2), "t", 0),
                     new Leadership(2, 0, false, List.of(1, 2), List.of(2), 0),
-                    LogConfig.builder().compact(true).build(),
+                    LogConfig.builder().build(),
                     1);
             runAll();
             var partition = partitions.find(new TopicPartition("t", 0));

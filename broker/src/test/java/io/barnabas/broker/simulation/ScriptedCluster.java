@@ -466,12 +466,17 @@ final class ScriptedCluster implements AutoCloseable {
         var log = replica(nodeId).log();
         var values = new ArrayList<String>();
         try {
-            var found = log.read(log.view().logStartOffset(), 1 << 20, ReadIsolation.LOG_END, true);
-            var buffer = ByteBuffer.allocate(found.records().sizeBytes());
-            found.copyTo(buffer);
-            for (var batch : new RecordBatches(buffer.flip())) {
-                for (var record : batch.records()) {
-                    values.add(StandardCharsets.UTF_8.decode(record.value()).toString());
+            long offset = log.view().logStartOffset();
+            for (long before = -1; offset > before; ) {
+                before = offset;
+                var found = log.read(offset, 1 << 20, ReadIsolation.LOG_END, true);
+                var buffer = ByteBuffer.allocate(found.records().sizeBytes());
+                found.copyTo(buffer);
+                for (var batch : new RecordBatches(buffer.flip())) {
+                    for (var record : batch.records()) {
+                        values.add(StandardCharsets.UTF_8.decode(record.value()).toString());
+                    }
+                    offset = batch.nextOffset();
                 }
             }
         } catch (IOException e) {

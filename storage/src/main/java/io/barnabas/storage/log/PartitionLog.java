@@ -348,6 +348,11 @@ public final class PartitionLog {
         fromView(now -> LogReader.isGap(now, from, to));
     }
 
+    /** The first of the offsets without a batch that lie just before this one; the same offset if there is none. Thread-safe. */
+    public long startOfGapBefore(long offset) throws StorageException {
+        return fromView(now -> OffsetGaps.startBefore(now, offset));
+    }
+
     /** The first record whose timestamp is at or above this one. Thread-safe. */
     public TimestampOffset offsetForTimestamp(long timestampMs) throws StorageException {
         return fromView(now -> LogReader.offsetForTimestamp(now, timestampMs));

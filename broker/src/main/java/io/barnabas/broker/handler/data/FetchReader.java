@@ -192,7 +192,7 @@ final class FetchReader {
             ReadGate gate)
             throws IOException {
         if (target.lastFetchedEpoch() >= 0) {
-            var diverging = divergence(target, partition);
+            var diverging = divergence(target, partition, fetcher);
             if (diverging != null) {
                 return diverging;
             }
@@ -277,16 +277,24 @@ final class FetchReader {
     }
 
     /** Returns where the log diverges from what the client has read so far (KIP-595); null if it does not. */
-    private static FetchedPartition divergence(FetchTarget target, Partition partition) {
+    private static FetchedPartition divergence(FetchTarget target, Partition partition, Fetcher fetcher)
+            throws IOException {
         EpochEndOffset end = partition.endOffsetForEpoch(target.lastFetchedEpoch());
         var view = partition.log().view();
         if (end.epoch() < 0) {
             return failed(target, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
         }
-        if (end.epoch() >= target.lastFetchedEpoch() && end.endOffset() >= target.offset()) {
+        if (end.epoch() < target.lastFetchedEpoch() || end.endOffset() < target.offset()) {
+            return diverged(target, partition, view, end);
+        }
+        if (!fetcher.isFollower() || target.knownHighWatermark() >= target.offset()) {
             return null;
         }
-        return diverged(target, partition, view, end);
+        // The next epoch may have begun anywhere in a gap before its first batch (decision 83).
+        long agreedEnd = Math.max(target.knownHighWatermark(), partition.log().startOfGapBefore(end.endOffset()));
+        return agreedEnd < target.offset()
+                ? diverged(target, partition, view, new EpochEndOffset(end.epoch(), agreedEnd))
+                : null;
     }
 
     /**

@@ -20,6 +20,7 @@ final class FetchTarget {
     private int maxBytes;
     private int leaderEpoch;
     private int lastFetchedEpoch;
+    private long knownHighWatermark;
     /** Null unless the target belongs to a session. */
     private ChangedPartitions.Watch watch;
 
@@ -47,6 +48,7 @@ final class FetchTarget {
             sentHighWatermark = -1;
         }
         lastFetchedEpoch = partition.lastFetchedEpoch();
+        knownHighWatermark = partition.highWatermark();
         return this;
     }
 
@@ -56,7 +58,8 @@ final class FetchTarget {
                 && logStartOffset == partition.logStartOffset()
                 && maxBytes == partition.partitionMaxBytes()
                 && leaderEpoch == partition.currentLeaderEpoch()
-                && lastFetchedEpoch == partition.lastFetchedEpoch();
+                && lastFetchedEpoch == partition.lastFetchedEpoch()
+                && knownHighWatermark == partition.highWatermark();
     }
 
     Key key() {
@@ -133,6 +136,11 @@ final class FetchTarget {
     /** -1 if the request has none; only followers send it. */
     int lastFetchedEpoch() {
         return lastFetchedEpoch;
+    }
+
+    /** The follower's own high watermark; {@link Long#MAX_VALUE} if the request has none. */
+    long knownHighWatermark() {
+        return knownHighWatermark;
     }
 
     /** Whether the log start offset has changed since the last response that had it. */
