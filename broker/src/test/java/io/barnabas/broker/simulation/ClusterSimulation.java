@@ -13,6 +13,7 @@ import io.barnabas.broker.simulation.checkers.TransactionHistory;
 import io.barnabas.broker.simulation.checkers.UnexpectedFailures;
 import io.barnabas.broker.simulation.clients.ConfigChanger;
 import io.barnabas.broker.simulation.clients.ConsumerMember;
+import io.barnabas.broker.simulation.clients.DisputeSettler;
 import io.barnabas.broker.simulation.clients.Elector;
 import io.barnabas.broker.simulation.clients.HangingTransactions;
 import io.barnabas.broker.simulation.clients.IdempotentProducer;
@@ -179,6 +180,7 @@ class ClusterSimulation {
             cluster.quorum().failures(events.chance(0.5) ? 0.1 : 0);
             while (runNext(CHAOS_NS)) {}
             cluster.quorum().failures(0);
+            new DisputeSettler(cluster).start();
             await(clients);
             await("All replicas are in sync", cluster::isHealthy);
             await("All replicas know that all records are committed", cluster::isCommitted);

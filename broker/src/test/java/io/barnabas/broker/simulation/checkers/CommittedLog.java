@@ -6,15 +6,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.simulation.clients.DrawnRecordFormat;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.storage.log.ReadIsolation;
 
 /**
  * All records that one partition has ever committed, before any deletion or compaction, with the outcomes of their
@@ -109,6 +115,26 @@ public final class CommittedLog {
 
     public long end() {
         return cluster.committed().end(id);
+    }
+
+    /** The marker that a running replica has for an open transaction, above its high watermark. */
+    Optional<EndTransactionMarker> uncommittedMarkerOf(LoggedRecord record) {
+        return cluster.machines().stream()
+                .filter(SimulatedMachine::isUp)
+                .flatMap(machine -> Stream.ofNullable(machine.node().partition(id.topicPartition())))
+                .flatMap(replica -> firstMarker(replica, record.producerId, end()).stream())
+                .findFirst();
+    }
+
+    private static Optional<EndTransactionMarker> firstMarker(Partition replica, long producerId, long fromOffset) {
+        long next = fromOffset;
+        for (var batch : new RecordBatches(CommittedRecords.read(replica, fromOffset, ReadIsolation.LOG_END))) {
+            if (batch.isControl() && batch.producerId() == producerId) {
+                return EndTransactionMarker.of(batch);
+            }
+            next = batch.nextOffset();
+        }
+        return next > fromOffset ? firstMarker(replica, producerId, next) : Optional.empty();
     }
 
     boolean hasOpen(Set<String> ids) {

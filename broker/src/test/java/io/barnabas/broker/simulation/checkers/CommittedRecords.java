@@ -291,8 +291,12 @@ public final class CommittedRecords {
     }
 
     static ByteBuffer read(Partition partition, long offset) {
+        return read(partition, offset, ReadIsolation.HIGH_WATERMARK);
+    }
+
+    static ByteBuffer read(Partition partition, long offset, ReadIsolation isolation) {
         try {
-            var found = partition.log().read(offset, READ_BYTES, ReadIsolation.HIGH_WATERMARK, true);
+            var found = partition.log().read(offset, READ_BYTES, isolation, true);
             var buffer = ByteBuffer.allocate(found.records().sizeBytes());
             if (found.error() == ErrorCode.NONE) {
                 found.copyTo(buffer);
@@ -318,6 +322,11 @@ public final class CommittedRecords {
     public long end(TopicIdPartition partition) {
         var known = committed.get(partition);
         return known == null || known.isEmpty() ? 0 : known.lastEntry().getValue().nextOffset;
+    }
+
+    /** Like {@link #end}, with the records that were committed by a replica whose disk could no longer be read. */
+    long endWithUnread(TopicIdPartition partition) {
+        return Math.max(end(partition), highWatermark(partition));
     }
 
     private static void check(boolean holds, Partition partition, int nodeId, Supplier<String> otherwise) {

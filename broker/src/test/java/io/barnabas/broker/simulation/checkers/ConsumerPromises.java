@@ -60,7 +60,7 @@ public final class ConsumerPromises {
     }
 
     private void check(ReplicaView view, LoggedRecord record, boolean isShown, boolean readsCommitted) {
-        var state = record.state;
+        var state = readsCommitted && record.state == LoggedRecord.State.OPEN ? decided(record) : record.state;
         if (readsCommitted && (state == LoggedRecord.State.OPEN || (isShown && state == LoggedRecord.State.ABORTED))) {
             throw history.failure((isShown ? "shows " : "passes ") + record + " with read_committed");
         }
@@ -85,6 +85,17 @@ public final class ConsumerPromises {
             }
             checkTombstone(log.withKeyOf(record));
         }
+    }
+
+    /**
+     * A producer snapshot does not say which markers lay above the high watermark. So after a restart, as in Kafka, the
+     * last stable offset may pass a transaction whose marker is not committed yet. The outcome must be that marker's.
+     */
+    private LoggedRecord.State decided(LoggedRecord record) {
+        var marker = log.uncommittedMarkerOf(record);
+        return !losses.excuse("uncommitted markers", marker.isPresent())
+                ? LoggedRecord.State.OPEN
+                : marker.orElseThrow().committed() ? LoggedRecord.State.VISIBLE : LoggedRecord.State.ABORTED;
     }
 
     private static boolean isCurrent(ReplicaView view) {

@@ -15,6 +15,7 @@ import io.barnabas.broker.simulation.machines.SimulatedMachine;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.RecordBatchCodec;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicIdPartition;
@@ -45,6 +46,9 @@ public final class DestroyedRecords {
     private final Map<Replica, Long> removingSince = new HashMap<>();
     /** The partition epoch in which a reassignment deleted a replica. An absent node still has its files. */
     private final Map<Replica, Integer> removedAt = new HashMap<>();
+
+    /** Replicas that were added while their nodes were away. Until a node has said where it has one, it begins anew. */
+    private final Set<Replica> unconfirmed = new HashSet<>();
 
     private MetadataImage image = MetadataImage.EMPTY;
     private MetadataImage previous = MetadataImage.EMPTY;
@@ -144,18 +148,21 @@ public final class DestroyedRecords {
         for (var machine : cluster.machines()) {
             var here = ends.keySet().stream()
                     .filter(id -> partitions.get(id).replicas().contains(machine.nodeId()))
-                    .filter(id -> !removedAt.containsKey(new Replica(id, machine.nodeId())))
+                    .filter(id -> mayHaveRecords(new Replica(id, machine.nodeId())))
                     .toList();
             if (!here.isEmpty()) {
                 try (var disk = new DiskContents(cluster, machine)) {
-                    here.forEach(id ->
-                            ends.merge(id, disk.end(id, cluster.committed().of(id)), Math::max));
+                    here.forEach(id -> ends.merge(id, disk.end(id, cluster.committed()), Math::max));
                 }
             }
             ends.entrySet()
-                    .removeIf(end -> end.getValue() >= cluster.committed().end(end.getKey()));
+                    .removeIf(end -> end.getValue() >= cluster.committed().endWithUnread(end.getKey()));
         }
         return ends;
+    }
+
+    private boolean mayHaveRecords(Replica replica) {
+        return !removedAt.containsKey(replica) && !unconfirmed.contains(replica);
     }
 
     private void announce(TopicIdPartition id, long offset) {
@@ -217,6 +224,13 @@ public final class DestroyedRecords {
             forgetRemovals();
             acceptUncleanElection(id, now);
         }
+        for (int nodeId : now.replicas()) {
+            if (!now.directoryOf(nodeId).equals(DirectoryIds.LOST)) {
+                unconfirmed.remove(new Replica(id, nodeId));
+            } else if (!was.replicas().contains(nodeId)) {
+                unconfirmed.add(new Replica(id, nodeId));
+            }
+        }
         changeListeners.forEach(listener -> listener.changed(image, id, was, now));
         var removed = was.replicas().stream()
                 .filter(nodeId -> !now.replicas().contains(nodeId))
@@ -236,9 +250,7 @@ public final class DestroyedRecords {
     /** The last leader may go on for a while, so this counts as a loss even if the new one has all records so far. */
     private void acceptUncleanElection(TopicIdPartition id, PartitionImage now) {
         try (var disk = new DiskContents(cluster, cluster.machine(now.leader()))) {
-            long end = removedAt.containsKey(new Replica(id, now.leader()))
-                    ? 0
-                    : disk.end(id, cluster.committed().of(id));
+            long end = removedAt.containsKey(new Replica(id, now.leader())) ? 0 : disk.end(id, cluster.committed());
             cluster.events().log(id + " has an unclean election, which keeps the records up to " + end);
             cluster.committed().destroyed(id, end, endInStore(id), now.leaderEpoch() - 1);
             announce(id, Math.max(end, endInStore(id)));
@@ -272,7 +284,14 @@ public final class DestroyedRecords {
     /** Called at intervals. */
     public void review() {
         forgetRemovals();
-        cluster.losses().settle(this::isWhole);
+        cluster.losses().settle(this::isWhole, this::leaderEpoch);
+    }
+
+    private int leaderEpoch(TopicIdPartition id) {
+        var topic = image.topics().byId(id.topicId());
+        return topic == null
+                ? 0
+                : topic.partition(id.topicPartition().partition()).leaderEpoch();
     }
 
     /** Once a node has heard of the removal, any log that it has is a new replica. */

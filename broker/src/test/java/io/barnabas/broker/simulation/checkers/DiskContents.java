@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
@@ -49,7 +48,8 @@ final class DiskContents implements AutoCloseable {
     }
 
     /** The offset up to which the log of a partition agrees with the committed batches. */
-    long end(TopicIdPartition id, NavigableMap<Long, CommittedRecords.Batch> committed) {
+    long end(TopicIdPartition id, CommittedRecords records) {
+        var committed = records.of(id);
         var log = logs.log(id.topicPartition())
                 .filter(found -> found.topicId().equals(id.topicId()))
                 .orElse(null);
@@ -69,7 +69,7 @@ final class DiskContents implements AutoCloseable {
         if (next != null && end == view.logEndOffset() && !log.config().compact() && hasIntact(log.path(), end, next)) {
             throw new AssertionError("The recovery of " + id + " drops the intact batch at " + end);
         }
-        return end;
+        return end < records.end(id) ? end : Math.max(end, Math.min(view.logEndOffset(), records.endWithUnread(id)));
     }
 
     /** Whether the batch lies in a segment, behind nothing but whole batches. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.protocol.TopicIdPartition;
@@ -27,6 +28,8 @@ public final class Losses {
         private final int leaderEpoch;
         private final long fromMs;
         private long untilMs = UNSETTLED;
+        /** The epoch in which the replicas agreed again. One that was removed meanwhile may still be in an earlier one. */
+        private int settledEpoch;
 
         private Loss(TopicIdPartition partition, long offset, long count, int leaderEpoch, long fromMs) {
             this.partition = partition;
@@ -38,7 +41,8 @@ public final class Losses {
 
         /** Only later leaders decide which records count, until their followers have caught up. */
         private boolean precedes(ReplicaView view) {
-            return view.leaderEpoch() > leaderEpoch && (view.leads() || untilMs < view.timeMs());
+            return view.leaderEpoch() > leaderEpoch
+                    && (view.leads() || (untilMs < view.timeMs() && settledEpoch <= view.leaderEpoch()));
         }
     }
 
@@ -57,10 +61,11 @@ public final class Losses {
     }
 
     /** The replicas of these partitions agree on a log again. */
-    void settle(Predicate<TopicIdPartition> partitions) {
+    void settle(Predicate<TopicIdPartition> partitions, ToIntFunction<TopicIdPartition> leaderEpochs) {
         for (var loss : losses) {
             if (loss.untilMs == UNSETTLED && partitions.test(loss.partition)) {
                 loss.untilMs = events.nowMs();
+                loss.settledEpoch = leaderEpochs.applyAsInt(loss.partition);
             }
         }
     }

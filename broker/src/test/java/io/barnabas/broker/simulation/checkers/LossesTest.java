@@ -47,7 +47,7 @@ class LossesTest {
     void workThatBeginsAfterItHasSettledIsNotTouched() {
         pass(1_000);
         assertTrue(losses.touchSince(LOST::equals, events.nowMs()));
-        losses.settle(LOST::equals);
+        losses.settle(LOST::equals, partition -> 0);
         pass(1);
         assertFalse(losses.touchSince(LOST::equals, events.nowMs()));
     }
@@ -58,7 +58,7 @@ class LossesTest {
         assertFalse(losses.spare(LOST, view(EPOCH, true), 11));
         assertFalse(losses.spare(LOST, view(EPOCH + 1, false), 11));
         assertTrue(losses.spare(LOST, view(EPOCH + 1, true), 11));
-        losses.settle(LOST::equals);
+        losses.settle(LOST::equals, partition -> 0);
         pass(1);
         assertTrue(losses.spare(LOST, view(EPOCH + 1, false), 11));
     }

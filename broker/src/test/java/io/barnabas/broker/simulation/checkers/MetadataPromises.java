@@ -5,15 +5,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicIdPartition;
 
 /**
  * Checks the controller's decisions, which clients read in the metadata. No fenced broker is elected or joins an ISR, and
- * no partition changes in a loop. While only some nodes have a fault, no other is fenced or leaves an ISR.
+ * no partition changes in a loop. No leader can commit while its partition has eligible leaders. While only some nodes have a fault, no other is fenced or leaves an ISR.
  */
 public final class MetadataPromises {
     private static final int MAX_CHANGES_IN_A_SECOND = 30;
@@ -24,10 +26,12 @@ public final class MetadataPromises {
     private final Map<TopicIdPartition, Integer> elections = new HashMap<>();
     private final Map<TopicIdPartition, ArrayDeque<Long>> recentChangesMs = new HashMap<>();
     private Optional<Set<Integer>> suspects = Optional.empty();
+    private long checkedIndex;
 
     public MetadataPromises(SimulatedCluster cluster) {
         this.cluster = cluster;
         cluster.destroyed().onChange(this::changed);
+        cluster.alwaysCheck(this::checkEligibleLeaders);
         cluster.alwaysCheck(() -> suspects.ifPresent(this::checkBrokers));
     }
 
@@ -39,6 +43,27 @@ public final class MetadataPromises {
 
     public void suspectAll() {
         suspects = Optional.empty();
+    }
+
+    /** An eligible leader no longer copies, so it would lack each record that the ISR may commit alone. */
+    private void checkEligibleLeaders() {
+        var image = cluster.newestImage();
+        if (image.index() == checkedIndex) {
+            return;
+        }
+        checkedIndex = image.index();
+        DestroyedRecords.partitions(image).forEach((id, partition) -> {
+            var minimum = Stream.of(
+                            image.configs().of(ResourceType.TOPIC, id.topic()),
+                            image.configs().of(ResourceType.BROKER, Integer.toString(partition.leader())))
+                    .flatMap(configs -> Stream.ofNullable(configs.get("min.insync.replicas")))
+                    .findFirst();
+            if (!partition.elr().isEmpty()
+                    && minimum.filter(count -> partition.isr().size() >= Integer.parseInt(count))
+                            .isPresent()) {
+                throw new AssertionError(id + " has eligible leaders, although its ISR is large enough: " + partition);
+            }
+        });
     }
 
     private void checkBrokers(Set<Integer> faulty) {
@@ -57,7 +82,10 @@ public final class MetadataPromises {
             throw new AssertionError(id + " has elected the fenced broker " + now.leader());
         }
         for (int member : now.isr()) {
-            if (!was.isr().contains(member) && isFenced(image, member)) {
+            // One batch of the metadata may have several decisions: an election, and then the fence of the winner.
+            if (!was.isr().contains(member)
+                    && isFenced(image, member)
+                    && isFenced(cluster.destroyed().previous(), member)) {
                 throw new AssertionError(id + " has added the fenced broker " + member + " to its ISR");
             }
         }

@@ -1,6 +1,7 @@
 package io.barnabas.broker.simulation.clients;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -31,6 +32,9 @@ public final class IdempotentProducer extends PartitionClient {
     private long producerId = -1;
     private short epoch;
     private int nextSequence;
+    /** The last batches with this producer id that were acknowledged. */
+    private final ArrayDeque<Batch> acknowledged = new ArrayDeque<>();
+
     private Batch lastAcknowledged;
 
     private static final class Batch {
@@ -62,6 +66,20 @@ public final class IdempotentProducer extends PartitionClient {
     @Override
     public boolean isDone() {
         return !hasMore() && unacknowledged.isEmpty();
+    }
+
+    /**
+     * Sends the last batches again, as if their responses had been lost. Whoever leads now must know them. Precondition:
+     * the producer is done, and its state does not expire.
+     */
+    public void repeatLastBatches() {
+        if (acknowledged.stream().allMatch(batch -> batch.values.stream().allMatch(target.history()::mustKnow))) {
+            unacknowledged.addAll(acknowledged.stream()
+                    .sorted(Comparator.comparingInt(batch -> batch.sequence))
+                    .toList());
+            acknowledged.clear();
+            sendsAgain = true;
+        }
     }
 
     private boolean hasMore() {
@@ -144,6 +162,10 @@ public final class IdempotentProducer extends PartitionClient {
         if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
             if (unacknowledged.remove(batch)) {
                 lastAcknowledged = batch;
+                acknowledged.add(batch);
+                if (acknowledged.size() > MAX_IN_FLIGHT) {
+                    acknowledged.remove();
+                }
                 target.history().committed(leader, batch.values, part.baseOffset());
             }
             return;
@@ -170,6 +192,7 @@ public final class IdempotentProducer extends PartitionClient {
                                     .flatMap(each -> each.values.stream())
                                     .toList());
             producerId = -1;
+            acknowledged.clear();
         }
         sendsAgain = true;
     }

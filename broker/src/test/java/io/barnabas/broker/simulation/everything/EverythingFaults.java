@@ -290,7 +290,8 @@ final class EverythingFaults {
                 && cluster.living().size() == cluster.size()) {
             recipe.arose(Ingredient.LOST_NODES);
             cluster.takeDown(machine, Crash.FOR_GOOD);
-            new LastResortElector(cluster, machine.nodeId(), recipe::isOver).stepWithin(0);
+            new LastResortElector(cluster, machine.nodeId(), () -> recipe.isOver() && events.nowMs() > lastEndMs)
+                    .stepWithin(0);
         }
     }
 

@@ -102,7 +102,8 @@ final class EverythingLoad {
         if (recipe.has(Ingredient.SHARE_GROUPS)) {
             share(ofEvents);
         }
-        cluster.machines().forEach(machine -> compact(machine, events.oneOf(List.of(700, 700, 3_000))));
+        cluster.machines()
+                .forEach(machine -> compact(machine, events.oneOf(List.of(700, 700, 700, 700, 3_000, 15_000))));
         if (recipe.has(Ingredient.RECREATED_TOPICS)) {
             // A late request may create the topic again, so its configs stay the same.
             recreate(DrawnTopic.draw(events, recipe, settings, RECREATED, 1), count(1, 4));

@@ -1,8 +1,6 @@
 package io.barnabas.broker.simulation.everything;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.simulation.checkers.DestroyedRecords;
@@ -15,7 +13,6 @@ import io.barnabas.broker.simulation.clients.Reassigner;
 import io.barnabas.broker.simulation.clients.SingleRequest;
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
-import io.barnabas.broker.simulation.machines.SimulatedNode;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.TopicIdPartition;
@@ -27,7 +24,6 @@ final class EverythingOperator {
     private final EventQueue events;
     private final Recipe recipe;
     private final Clients clients;
-    private final Set<TopicIdPartition> disputed = new HashSet<>();
     private long seenIndex;
 
     EverythingOperator(SimulatedCluster cluster, Recipe recipe, Clients clients) {
@@ -69,7 +65,7 @@ final class EverythingOperator {
 
     /** What an operator does when a topic refuses writes. For one broker it must fail, because the controller counts on it. */
     private void lowerMinInsyncReplicas(String topic, int leader) {
-        if (topic.equals(EverythingLoad.EVENTS) && events.chance(0.3)) {
+        if (topic.equals(EverythingLoad.EVENTS) && events.chance(0.5)) {
             clients.begin(
                     events.chance(0.5)
                             ? SingleRequest.configure(cluster, topic, "min.insync.replicas", "1")
@@ -149,41 +145,6 @@ final class EverythingOperator {
                         .forEach(nodeId -> moveAway(id, partition, nodeId));
             }
         });
-    }
-
-    /**
-     * Runs {@code barnabas cluster elect} for a partition whose replicas are all back and contradict each other, so that
-     * the controller must not choose (decision 19 of raft-metadata). Called at intervals after the faults.
-     */
-    void settleDisputes() {
-        var before = Set.copyOf(disputed);
-        disputed.clear();
-        DestroyedRecords.partitions(cluster.newestImage()).forEach((id, partition) -> {
-            if (partition.isr().isEmpty() && partition.elr().isEmpty() && haveContradictingLogs(id, partition)) {
-                disputed.add(id);
-                if (cluster.losses().excuse("elections by the operator", before.contains(id))) {
-                    cluster.destroyed().allowUncleanElection(id);
-                    clients.begin(SingleRequest.electUncleanly(cluster, id.topicPartition()));
-                }
-            }
-        });
-    }
-
-    private boolean haveContradictingLogs(TopicIdPartition id, PartitionImage partition) {
-        var logs = partition.replicas().stream()
-                .map(nodeId -> cluster.machine(nodeId).node())
-                .filter(SimulatedNode::isServing)
-                .flatMap(node -> Stream.ofNullable(node.partition(id.topicPartition())))
-                .map(replica -> replica.log())
-                .toList();
-        return logs.size() == partition.replicas().size()
-                && logs.stream().anyMatch(one -> {
-                    long last = one.view().logEndOffset() - 1;
-                    return logs.stream()
-                            .filter(other -> other.view().logEndOffset() > last)
-                            .flatMapToInt(other -> other.epochAt(last).stream())
-                            .anyMatch(epoch -> epoch != one.epochAt(last).orElse(epoch));
-                });
     }
 
     private void noteMoves() {

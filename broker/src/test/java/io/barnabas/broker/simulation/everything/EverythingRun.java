@@ -15,6 +15,7 @@ import io.barnabas.broker.simulation.checkers.DestroyedRecords;
 import io.barnabas.broker.simulation.checkers.Losses;
 import io.barnabas.broker.simulation.checkers.MetadataPromises;
 import io.barnabas.broker.simulation.clients.Clients;
+import io.barnabas.broker.simulation.clients.DisputeSettler;
 import io.barnabas.broker.simulation.clients.ProgressProbes;
 import io.barnabas.broker.simulation.clients.SingleRequest;
 import io.barnabas.broker.simulation.clients.Target;
@@ -145,6 +146,7 @@ final class EverythingRun {
         disturb(new EverythingFaults(cluster, recipe, operator, load::hurry));
 
         lookAfter(operator);
+        new DisputeSettler(cluster).start();
         schemas.ifPresent(RegistryLoad::finish);
         await("the clients are done", clients::areDone);
         if (recipe.has(Ingredient.QUOTAS)) {
@@ -222,7 +224,6 @@ final class EverythingRun {
     private void lookAfter(EverythingOperator operator) {
         events.afterMs(OPERATOR_MS, () -> {
             operator.replaceLostNodes();
-            operator.settleDisputes();
             lookAfter(operator);
         });
     }

@@ -26,6 +26,7 @@ final class PartitionLoad {
     private final List<SimulatedClient> producers = new ArrayList<>();
     private final TailingConsumer consumer;
     private BooleanSupplier isOver;
+    private IdempotentProducer idempotent;
 
     PartitionLoad(SimulatedCluster cluster, Recipe recipe, Clients clients, Target target, boolean prefersRacks) {
         this.cluster = cluster;
@@ -51,8 +52,9 @@ final class PartitionLoad {
         // A producer that is idle for long meets the expiry of its state, and leaves some faults an idle partition.
         boolean isCompacted = target.history().log().orElseThrow().rules().isCompacted();
         long maxPauseMs = events.oneOf(isCompacted ? List.of(400, 800) : List.of(500, 1_000, 2_000, 8_000));
-        produce(new IdempotentProducer(
-                cluster, clients.name("idempotent"), target, Integer.MAX_VALUE, maxPauseMs, isOver));
+        idempotent = new IdempotentProducer(
+                cluster, clients.name("idempotent"), target, Integer.MAX_VALUE, maxPauseMs, isOver);
+        produce(idempotent);
         produce(new PlainProducer(
                 cluster, clients.name("plain"), target, drawAcks(), Integer.MAX_VALUE, 2 * maxPauseMs, isOver));
         cluster.destroyed().onChange((image, id, was, now) -> {
@@ -108,6 +110,10 @@ final class PartitionLoad {
 
     /** Precondition: the cluster has healed, and no transaction is open. */
     void beginAudit() {
+        if (!recipe.has(Ingredient.EXPIRY)) {
+            idempotent.repeatLastBatches();
+            clients.begin(idempotent);
+        }
         consumer.catchUp();
         clients.begin(consumer);
         clients.begin(new Reader(cluster, "audit of " + target.history(), target, true));
