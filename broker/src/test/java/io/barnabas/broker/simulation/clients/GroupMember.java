@@ -200,8 +200,8 @@ public abstract class GroupMember extends SimulatedClient {
                         if (!(request instanceof HeartbeatRequest)
                                 || group.owners().wasLoaded(askedIn)) {
                             confirmed();
+                            lastBeatMs = answeredMs;
                         }
-                        lastBeatMs = answeredMs;
                         handler.accept(response);
                         owned().forEach(partition -> hadIn.put(partition, new Membership(memberId, epoch, joinedMs)));
                     } else {
