@@ -330,7 +330,11 @@ public final class ProducerLedger {
         if (isUnknown && !memory.admitsAfter(producers.size() + verifications.size(), false)) {
             return Verifications.unusableGuard();
         }
-        long guard = verifications.start(producerId, sequence, epoch, supportsEpochBump, nowMs);
+        // A late copy of an appended batch is no attempt that the next batch has to wait for.
+        int next = state != null && state.epoch() == epoch && state.hasBatches()
+                ? RecordBatch.sequenceAfter(state.lastSequence(), 1)
+                : 0;
+        long guard = verifications.start(producerId, Math.max(sequence, next), epoch, supportsEpochBump, nowMs);
         if (isUnknown) {
             countMemory();
         }

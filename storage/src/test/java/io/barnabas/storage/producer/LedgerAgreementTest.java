@@ -153,7 +153,14 @@ class LedgerAgreementTest {
             boolean stale = entry != null && epoch < entry.producerEpoch();
             boolean open = entry != null && entry.currentTxnFirstOffset().isPresent() && entry.producerEpoch() == epoch;
             if (!stale && !open) {
-                kafka.maybeCreateVerificationStateEntry(id, sequence, epoch, bumps);
+                // Kafka also remembers an appended sequence as tried: a listed difference, see LateDuplicateTest.
+                int next = 0;
+                if (entry != null && entry.producerEpoch() == epoch) {
+                    for (var appended : entry.batchMetadata()) {
+                        next = RecordBatch.sequenceAfter(appended.lastSeq(), 1);
+                    }
+                }
+                kafka.maybeCreateVerificationStateEntry(id, Math.max(sequence, next), epoch, bumps);
             }
             long guard = ours.startVerification(id, epoch, sequence, bumps, nowMs);
             assertEquals(stale, guard == ProducerLedger.STALE_EPOCH);
