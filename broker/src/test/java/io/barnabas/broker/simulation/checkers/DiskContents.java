@@ -15,6 +15,8 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
 
@@ -57,10 +59,13 @@ final class DiskContents implements AutoCloseable {
             return 0;
         }
         var view = log.view();
+        long start = startOfFirstBatch(log);
         long end = committed.descendingMap().values().stream()
                 .filter(batch -> batch.nextOffset() <= view.logEndOffset())
-                .filter(batch -> batch.nextOffset() <= view.localStartOffset()
-                        || log.epochAt(batch.nextOffset() - 1).orElse(-1) == batch.leaderEpoch())
+                .filter(batch -> batch.nextOffset() <= start
+                        || log.epochAt(Math.max(batch.nextOffset() - 1, view.localStartOffset()))
+                                        .orElse(-1)
+                                == batch.leaderEpoch())
                 .mapToLong(CommittedRecords.Batch::nextOffset)
                 .findFirst()
                 .orElse(0);
@@ -70,6 +75,21 @@ final class DiskContents implements AutoCloseable {
             throw new AssertionError("The recovery of " + id + " drops the intact batch at " + end);
         }
         return end < records.end(id) ? end : Math.max(end, Math.min(view.logEndOffset(), records.endWithUnread(id)));
+    }
+
+    /** A log may start inside of a batch, which then also stands for offsets below that start. */
+    private static long startOfFirstBatch(PartitionLog log) {
+        long start = log.view().localStartOffset();
+        try {
+            var found = log.read(start, 1, ReadIsolation.LOG_END, true);
+            var first = ByteBuffer.allocate(found.records().sizeBytes());
+            found.copyTo(first);
+            return first.capacity() == 0
+                    ? start
+                    : Math.min(start, new RecordBatch().wrap(first.flip(), 0).baseOffset());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Whether the batch lies in a segment, behind nothing but whole batches. */

@@ -200,6 +200,8 @@ public final class SimulatedQuorum {
 
         private int knownLeader = -1;
         private boolean following;
+        /** How long this member has tried in vain to reach the leader. */
+        private long unheardMs;
 
         private Member(SimulatedProcess process) {
             this.nodeId = process.nodeId();
@@ -265,8 +267,15 @@ public final class SimulatedQuorum {
                 return;
             }
             boolean isHeld = heldUntilNs.containsKey(nodeId) && heldUntilNs.get(nodeId) - events.nanoTime() > 0;
-            if (!isHeld && leader.isAwake() && network.isWhole(leader.nodeId, nodeId)) {
-                if (knownTerm != term) {
+            boolean hearsLeader = leader.isAwake() && network.isWhole(leader.nodeId, nodeId);
+            unheardMs = hearsLeader ? 0 : unheardMs + WATCH_MS;
+            if (unheardMs >= MAX_STEP_DOWN_MS && knownLeader != -1 && knownLeader != nodeId) {
+                // Its election timeout has passed.
+                knownLeader = -1;
+                listener.onFollowing(-1, knownTerm);
+            }
+            if (!isHeld && hearsLeader) {
+                if (knownTerm != term || knownLeader == -1) {
                     stepDown();
                     knownTerm = term;
                     knownLeader = leader.nodeId;
