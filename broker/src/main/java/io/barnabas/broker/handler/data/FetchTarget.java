@@ -20,7 +20,8 @@ final class FetchTarget {
     private int maxBytes;
     private int leaderEpoch;
     private int lastFetchedEpoch;
-    private long knownHighWatermark;
+    /** How far the follower's high watermark is below its offset. A long would make each target 8 bytes larger. */
+    private int uncommitted;
     /** Null unless the target belongs to a session. */
     private ChangedPartitions.Watch watch;
 
@@ -48,7 +49,7 @@ final class FetchTarget {
             sentHighWatermark = -1;
         }
         lastFetchedEpoch = partition.lastFetchedEpoch();
-        knownHighWatermark = partition.highWatermark();
+        uncommitted = uncommittedIn(partition);
         return this;
     }
 
@@ -59,7 +60,14 @@ final class FetchTarget {
                 && maxBytes == partition.partitionMaxBytes()
                 && leaderEpoch == partition.currentLeaderEpoch()
                 && lastFetchedEpoch == partition.lastFetchedEpoch()
-                && knownHighWatermark == partition.highWatermark();
+                && uncommitted == uncommittedIn(partition);
+    }
+
+    private static int uncommittedIn(FetchPartition partition) {
+        long highWatermark = Math.max(0, partition.highWatermark());
+        return highWatermark >= partition.fetchOffset()
+                ? 0
+                : (int) Math.min(Integer.MAX_VALUE, partition.fetchOffset() - highWatermark);
     }
 
     Key key() {
@@ -138,9 +146,9 @@ final class FetchTarget {
         return lastFetchedEpoch;
     }
 
-    /** The follower's own high watermark; {@link Long#MAX_VALUE} if the request has none. */
+    /** The follower's own high watermark; its offset if the request has none. */
     long knownHighWatermark() {
-        return knownHighWatermark;
+        return offset - uncommitted;
     }
 
     /** Whether the log start offset has changed since the last response that had it. */
