@@ -129,6 +129,11 @@ final class ProducerSnapshots {
     Optional<Loaded> loadLatest() throws IOException {
         while (!offsets().isEmpty()) {
             long offset = offsets().last();
+            if (!disk.exists(file(offset))) {
+                // A recovery has deleted it with its segment, or a person has.
+                offsets().remove(offset);
+                continue;
+            }
             var bytes = disk.readAll(file(offset));
             try {
                 return Optional.of(new Loaded(offset, SnapshotCodec.decode(bytes)));

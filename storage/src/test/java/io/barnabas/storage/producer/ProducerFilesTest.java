@@ -59,6 +59,17 @@ class ProducerFilesTest {
     }
 
     @Test
+    void aSnapshotThatIsGoneIsReplacedByAnOlderOne() throws IOException {
+        var ledger = ledger();
+        ledger.takeSnapshot(1, true);
+        ledger.takeSnapshot(2, true);
+        var again = ledger();
+        assertEquals(OptionalLong.of(2), again.latestSnapshotOffset());
+        Files.delete(directory.resolve("%020d.snapshot".formatted(2)));
+        assertEquals(1, again.reload(0, 2, 2_000));
+    }
+
+    @Test
     void straySnapshotsAreDeletedExceptForTheNewest() throws IOException {
         var ledger = ledger();
         for (long offset = 1; offset <= 5; offset++) {
