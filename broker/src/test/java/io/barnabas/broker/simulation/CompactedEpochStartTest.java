@@ -40,9 +40,9 @@ class CompactedEpochStartTest {
         script.separate(1, 3);
         write(1, "a2, never committed", ACKS_LEADER);
         script.node(1).crash(Crash.KILL);
+        script.awaitLeader(2);
         script.network().heal(1, 2);
         script.network().heal(1, 3);
-        script.awaitLeader(2);
         List.of("b1", "b2", "c1", "d1").forEach(value -> write(2, value, ACKS_ALL));
         script.await("the first record of the epoch is gone", () -> {
             script.cluster().compact();

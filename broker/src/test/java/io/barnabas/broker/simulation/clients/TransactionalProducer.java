@@ -53,6 +53,9 @@ public final class TransactionalProducer extends SimulatedClient {
     private List<Target> toAdd = List.of();
 
     private final Map<Target, Integer> nextSequences = new HashMap<>();
+    /** What the writes of earlier transactions have learned. */
+    private final Map<Target, Integer> leaderEpochs = new HashMap<>();
+
     private int begun;
     private int records;
     private boolean found;
@@ -202,6 +205,7 @@ public final class TransactionalProducer extends SimulatedClient {
     }
 
     private void forgetWrites() {
+        writes.forEach(write -> leaderEpochs.merge(write.target, write.leaderEpoch(), Math::max));
         writes.forEach(TransactionalWrite::abandon);
         writes.clear();
         toAdd = List.of();
@@ -264,12 +268,11 @@ public final class TransactionalProducer extends SimulatedClient {
             int sequence = nextSequences.merge(target, size, Integer::sum) - size;
             var write = new TransactionalWrite(
                     cluster, target, toString(), producerId, epoch, sequence, values, raisesEpoch, epochAskedMs);
-            // A leader that is cut off would not know the earlier records of the transaction.
+            // A leader that is cut off would not know this producer's earlier records.
             write.knowLeaderEpoch(writes.stream()
                     .filter(earlier -> earlier.target == target)
                     .mapToInt(PartitionClient::leaderEpoch)
-                    .max()
-                    .orElse(-1));
+                    .reduce(leaderEpochs.getOrDefault(target, -1), Math::max));
             writes.add(write);
             write.stepWithin(MAX_PAUSE_MS);
         }
