@@ -274,8 +274,8 @@ public final class JRaftQuorum implements Quorum {
         if (FileRaftLog.existsIn(logDirectory)
                 && !Files.exists(config.directory().resolve(VoteFile.NAME))) {
             throw new RaftLogCorruptException("The file " + VoteFile.NAME + " is missing in " + config.directory()
-                    + ", but there is a metadata log. Without the file, this node could vote twice in one term. Restore this node's "
-                    + "metadata directory from a backup.");
+                    + ", but there is a metadata log. Without the file, this node could vote twice in one term. "
+                    + RaftLogCorruptException.REMEDY);
         }
     }
 
@@ -290,9 +290,8 @@ public final class JRaftQuorum implements Quorum {
         if (last < knownCommitted) {
             throw new RaftLogCorruptException("The metadata log in " + logDirectory + " ends with entry " + last
                     + ", but entry " + knownCommitted
-                    + " was committed when this node last stopped: the end of the log is lost. Restore this"
-                    + " node's metadata directory from a backup. If other voters are up to date, you can also delete the"
-                    + " directory and format it again.");
+                    + " was committed when this node last stopped: the end of the log is lost. "
+                    + RaftLogCorruptException.REMEDY);
         }
     }
 
@@ -398,7 +397,7 @@ public final class JRaftQuorum implements Quorum {
         return new RaftLogCorruptException("The metadata log in " + logDirectory + " (entries "
                 + storage.log().getFirstLogIndex() + " to " + storage.log().getLastLogIndex()
                 + ") does not continue the snapshot in " + snapshotDirectory
-                + ". Restore this node's metadata directory from a backup.");
+                + ". " + RaftLogCorruptException.REMEDY);
     }
 
     /**

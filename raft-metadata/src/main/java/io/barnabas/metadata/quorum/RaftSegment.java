@@ -156,7 +156,7 @@ final class RaftSegment implements AutoCloseable {
             throw new RaftLogCorruptException(
                     "The metadata log is damaged: " + path + " at position " + sizeBytes + " (entry "
                             + (firstIndex + count)
-                            + "). Restore this node's metadata directory from a backup.");
+                            + "). " + RaftLogCorruptException.REMEDY);
         }
         channel.truncate(sizeBytes);
     }

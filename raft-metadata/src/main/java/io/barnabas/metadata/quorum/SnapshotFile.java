@@ -99,8 +99,8 @@ final class SnapshotFile {
     }
 
     private static RaftLogCorruptException corrupt(Path file, String what) {
-        return new RaftLogCorruptException("The metadata snapshot " + file + " " + what
-                + ". Restore this node's metadata directory from a backup.");
+        return new RaftLogCorruptException(
+                "The metadata snapshot " + file + " " + what + ". " + RaftLogCorruptException.REMEDY);
     }
 
     private static int crcOf(byte[] bytes) {

@@ -65,9 +65,8 @@ final class VoteFile implements RaftMetaStorage {
             sound = name.isEmpty() || voted.parse(name);
         }
         if (!sound) {
-            throw new RaftLogCorruptException(file
-                    + " is damaged. Without it, this node could vote twice in one term. Restore this node's metadata directory from "
-                    + "a backup.");
+            throw new RaftLogCorruptException(file + " is damaged. Without it, this node could vote twice in one term. "
+                    + RaftLogCorruptException.REMEDY);
         }
         votedFor = voted;
     }
