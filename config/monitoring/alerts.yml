@@ -81,6 +81,24 @@ groups:
           description: "Free some space before the broker rejects records."
           runbook: docs/guides/troubleshooting.md#a-disk-fills
 
+      - alert: RecordsAreLost
+        expr: barnabas_damaged_ranges{state="lost"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No replica has some records of a damaged log on {{ $labels.instance }}"
+          description: "Consumers stop before them. `barnabas damage list` names the partitions and offsets."
+          runbook: docs/guides/recover.md#a-log-is-damaged
+
+      - alert: LogIsDamaged
+        expr: sum without (state) (barnabas_damaged_ranges{state=~"repairing|waiting|repaired"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A log on {{ $labels.instance }} is damaged, or was in the last 7 days"
+          description: "The disk may be failing. `barnabas damage list` names the files."
+          runbook: docs/guides/recover.md#a-log-is-damaged
+
       - alert: LogIsStalled
         expr: count by (job, topic, work, cause) (barnabas_log_stalled_seconds)
         for: 15m

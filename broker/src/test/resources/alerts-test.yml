@@ -83,6 +83,31 @@ tests:
               description: Free some space before the broker rejects records.
               runbook: docs/guides/troubleshooting.md#a-disk-fills
 
+  - name: one node has repaired a log, and another has lost records
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_damaged_ranges{instance="a",state="waiting"}', values: "1x3 0x10"}
+      - {series: 'barnabas_damaged_ranges{instance="a",state="repaired"}', values: "0x3 1x10"}
+      - {series: 'barnabas_damaged_ranges{instance="b",state="lost"}', values: "1x14"}
+      - {series: 'barnabas_damaged_ranges{instance="c",state="given-up"}', values: "1x14"}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: LogIsDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: A log on a is damaged, or was in the last 7 days
+              description: The disk may be failing. `barnabas damage list` names the files.
+              runbook: docs/guides/recover.md#a-log-is-damaged
+      - eval_time: 6m
+        alertname: RecordsAreLost
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b, state: lost}
+            exp_annotations:
+              summary: No replica has some records of a damaged log on b
+              description: Consumers stop before them. `barnabas damage list` names the partitions and offsets.
+              runbook: docs/guides/recover.md#a-log-is-damaged
+
   - name: two replicas of a log are stalled
     interval: 1m
     input_series:

@@ -19,6 +19,7 @@ final class BrokerParts {
     private final TransactionsPart transactions;
     private final MirrorPart mirror;
     private final TierPart tier;
+    private final DamagePart damage;
     private final Optional<RegistryPart> registry;
     private final Optional<FaultsPart> faults;
 
@@ -40,6 +41,7 @@ final class BrokerParts {
         transactions = add(new TransactionsPart(context, replicas, groups.coordinator()));
         mirror = add(new MirrorPart(context, replicas));
         tier = add(new TierPart(context, replicas, logs));
+        damage = add(new DamagePart(context, replicas, logs, started));
         add(new BackupPart(context, replicas, tier, groups, transactions, share, autoTopics));
         var schemaLog = add(new SchemaLogPart(environment, replicas.partitions()));
         registry = context.config().list("schema.registry.listeners").isEmpty()
@@ -91,6 +93,10 @@ final class BrokerParts {
 
     Optional<FaultsPart> faults() {
         return faults;
+    }
+
+    DamagePart damage() {
+        return damage;
     }
 
     TierPart tier() {

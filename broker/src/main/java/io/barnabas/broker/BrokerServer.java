@@ -188,6 +188,7 @@ public final class BrokerServer implements AutoCloseable {
                 config.nodeId(),
                 lifecycle::epoch,
                 logs,
+                parts.damage().repairs()::unrepaired,
                 controller,
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
@@ -268,6 +269,7 @@ public final class BrokerServer implements AutoCloseable {
         // Report a failed directory at once, so that the controller elects other leaders for its partitions.
         logs.whenDirectoryFails(() -> environment.readThreads().execute(lifecycle::sendHeartbeat));
         fullDisks.watch();
+        parts.damage().repairs().whenUnrepairedChange(fullDisks::reportSoon);
         diskReporter.start();
         parts.all().forEach(BrokerPart::serve);
         environment.serve(handlers, logs.maxOpenFiles() - logs.openFiles());

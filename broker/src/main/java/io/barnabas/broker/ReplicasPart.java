@@ -46,6 +46,7 @@ import io.barnabas.broker.telemetry.TimeHistogram;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.storage.compaction.CompactionObstacles;
+import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
 
 /** The part of a broker that keeps its replicas: it writes, reads, copies, moves and cleans their logs. */
@@ -183,6 +184,13 @@ final class ReplicasPart implements BrokerPart {
 
     PlannedMovesPublisher plannedMoves() {
         return new PlannedMovesPublisher(config.nodeId(), logs, leaderThrottle, replication.throttle());
+    }
+
+    /** For a log whose damage may have stopped its compaction, and is repaired. */
+    void retryCompaction(PartitionLog log) {
+        if (compaction != null) {
+            compaction.compactor().forgetFailure(log);
+        }
     }
 
     void configureCompaction(MetadataChange change) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.stall.StallCause;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AbandonedRecords;
@@ -67,6 +68,12 @@ public final class FollowerReplica {
                 partition.mirroring().forgetExpiredProducers(nowMs);
             }
         }
+    }
+
+    /** Whether {@link #append} was refused for what the leader has sent. */
+    public static boolean blamesBatches(String refusal) {
+        return !refusal.startsWith(ErrorCode.KAFKA_STORAGE_ERROR.toString())
+                && !refusal.startsWith(ErrorCode.FENCED_LEADER_EPOCH.toString());
     }
 
     private AppendResult stage(
@@ -159,6 +166,9 @@ public final class FollowerReplica {
                 }
                 refusal = null;
                 refusedCut = null;
+            } catch (CorruptRecordsException e) {
+                // The repair of this log comes first.
+                refusal = e.getMessage();
             } catch (IOException e) {
                 refusal = e.getMessage();
                 // Any other failure takes the log directory offline, or is over at once.

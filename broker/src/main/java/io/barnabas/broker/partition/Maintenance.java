@@ -136,8 +136,8 @@ public final class Maintenance implements AutoCloseable {
             var worker = partition.worker();
             Runnable deletion = () -> delete(partition, log, upTo);
             if (upTo > view.segment(0).baseOffset() && upTo >= view.segmentEndOffset(0)) {
-                // A tiered log forces files first.
-                worker.execute(partition.tier() == null ? deletion : () -> worker.runLast(deletion));
+                // The deletion forces files first.
+                worker.execute(() -> worker.runLast(deletion));
             }
         } catch (StorageException | CorruptRecordsException e) {
             // One damaged log must not keep retention from the logs after it. The check for stalls warns of it.

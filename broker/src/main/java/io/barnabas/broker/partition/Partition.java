@@ -3,6 +3,7 @@ package io.barnabas.broker.partition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.telemetry.TopicTelemetry;
@@ -15,6 +16,7 @@ import io.barnabas.storage.epoch.EpochEndOffset;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.TieredRange;
@@ -101,6 +103,44 @@ public final class Partition {
     void replaceLog(PartitionLog next) {
         log = next;
         waiters.changed();
+    }
+
+    /** Changes the log on its worker, while nothing is staged. The change may wait for the disk. Any thread. */
+    public <T> CompletableFuture<T> changeLog(Callable<T> change) {
+        var done = new CompletableFuture<T>();
+        worker.execute(() -> worker.runLast(() -> {
+            try {
+                T result = change.call();
+                waiters.changed();
+                done.complete(result);
+            } catch (Exception | Error e) {
+                done.completeExceptionally(e);
+            }
+        }));
+        return done;
+    }
+
+    /**
+     * Worker only, while nothing is staged. Operators delete the oldest segments to free space. That is accepted if the
+     * object store has their records, or if there is no other replica.
+     */
+    public void acceptMissingStart() throws StorageException {
+        long end = new DamagedSegments(log).endOfMissingStart();
+        boolean isUploaded = tierWithPointer() != null && deletableOf(end) >= end;
+        boolean isAlone = leadership.replicas().size() == 1 && tierWithPointer() == null;
+        if (end > log.view().segment(0).baseOffset() && (isUploaded || isAlone)) {
+            new DamagedSegments(log).dropMissingStart(clock.nowMs());
+            logStartMoved();
+        }
+    }
+
+    /** Worker only. Follows the other replicas, which have deleted the records that this one lacks. */
+    public boolean dropRecordsBelow(long offset) throws StorageException {
+        boolean hasMoved = log.advanceLogStart(offset);
+        if (hasMoved) {
+            logStartMoved();
+        }
+        return hasMoved;
     }
 
     /** Whether reads of older records have to wait for the disk. */

@@ -11,6 +11,9 @@ public interface PartitionListener {
         onLeading(partition);
     }
 
+    /** The log of a partition that this broker leads can be read where it could not. */
+    default void onRepaired(Partition partition) {}
+
     /** This broker no longer leads the partition, or the partition is gone. */
     void onResigned(Partition partition);
 }

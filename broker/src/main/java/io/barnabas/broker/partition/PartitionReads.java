@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
@@ -57,6 +58,13 @@ public final class PartitionReads {
         var read = read(partition, offset, maxBytes, isolation, atLeastOneBatch);
         return read.forResponse(
                 maxCopiedBytes, () -> read(partition, offset, maxCopiedBytes, isolation, atLeastOneBatch));
+    }
+
+    /** Clients give up at CORRUPT_MESSAGE, which is right only if nobody could repair the log. */
+    public static ErrorCode errorForDamage(Partition partition) {
+        return partition.leadership().isReplicated() || partition.tier() != null
+                ? ErrorCode.KAFKA_STORAGE_ERROR
+                : ErrorCode.CORRUPT_MESSAGE;
     }
 
     /** Completes when a {@link #read} at an offset is worth another try. It fails if the download does. */

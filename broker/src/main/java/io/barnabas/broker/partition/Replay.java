@@ -101,6 +101,8 @@ public final class Replay {
         try {
             next = feed(chunk, offset);
         } catch (RuntimeException | Error e) {
+            partition.log().suspect(offset);
+            partition.log().suspect(chunk.remaining() < Long.BYTES ? offset : chunk.getLong(0));
             fail(e);
             return;
         }
@@ -108,7 +110,14 @@ public final class Replay {
     }
 
     private void fail(Throwable cause) {
-        LOG.error("Cannot read {} to load its coordinator", partition, cause);
+        if (cause instanceof CorruptRecordsException) {
+            LOG.warn(
+                    "The coordinator of {} is loaded when its log has been repaired: {}",
+                    partition,
+                    cause.getMessage());
+        } else {
+            LOG.error("Cannot read {} to load its coordinator", partition, cause);
+        }
         listener.failed();
     }
 
@@ -122,6 +131,9 @@ public final class Replay {
         int position = 0;
         while (isWhole(chunk, position)) {
             batch.wrap(chunk, position);
+            if (!batch.crcIsValid() || (position > 0 && batch.baseOffset() < next)) {
+                throw new CorruptRecordsException("The batch at offset " + next + " is damaged");
+            }
             if (batch.lastOffset() >= next) {
                 listener.batch(batch);
                 next = batch.nextOffset();

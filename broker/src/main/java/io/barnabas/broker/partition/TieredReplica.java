@@ -251,16 +251,6 @@ public final class TieredReplica {
 
     /** Changes the log on its worker, while nothing is staged. The change may wait for the disk. */
     public <T> CompletableFuture<T> changeLog(Callable<T> change) {
-        var done = new CompletableFuture<T>();
-        partition.worker().execute(() -> partition.worker().runLast(() -> {
-            try {
-                T result = change.call();
-                partition.waiters().changed();
-                done.complete(result);
-            } catch (Exception | Error e) {
-                done.completeExceptionally(e);
-            }
-        }));
-        return done;
+        return partition.changeLog(change);
     }
 }

@@ -14,6 +14,8 @@ public enum Lane {
     SCHEMAS,
     /** The steps of backups and restores. A response may wait minutes for uploads. */
     BACKUP,
+    /** The batches that a damaged replica needs from another. */
+    REPAIR,
     /** Requests with large responses, or large requests: records and snapshots. */
     BULK
 }

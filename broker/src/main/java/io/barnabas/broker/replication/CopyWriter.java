@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.partition.FollowerReplica;
 import io.barnabas.broker.partition.StoreAgreement;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
-import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
@@ -19,17 +19,22 @@ import org.slf4j.LoggerFactory;
 final class CopyWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
 
+    private static final FetchedBatches NO_BATCHES = new FetchedBatches(WireReader.NO_BUFFER, false);
+    private static final int DOUBTS_OF_EPOCHS = 10;
+
     private final int leaderId;
     private final ReplicationThrottle throttle;
     private final Clock clock;
     private final BiConsumer<FollowedPartition, String> pause;
     private final Consumer<FollowedPartition> resetFetchOffset;
     private final Consumer<FollowedPartition> startAtTieredEnd;
+    private final Consumer<FollowedPartition> complain;
 
     /**
      * @param pause gets a partition that cannot be copied now, and the reason
      * @param resetFetchOffset gets a partition whose fetch offset the leader does not have
      * @param startAtTieredEnd gets a partition that continues after the records in the object store
+     * @param complain gets a partition whose leader has sent damaged batches
      */
     CopyWriter(
             int leaderId,
@@ -37,13 +42,15 @@ final class CopyWriter {
             Clock clock,
             BiConsumer<FollowedPartition, String> pause,
             Consumer<FollowedPartition> resetFetchOffset,
-            Consumer<FollowedPartition> startAtTieredEnd) {
+            Consumer<FollowedPartition> startAtTieredEnd,
+            Consumer<FollowedPartition> complain) {
         this.leaderId = leaderId;
         this.throttle = throttle;
         this.clock = clock;
         this.pause = pause;
         this.resetFetchOffset = resetFetchOffset;
         this.startAtTieredEnd = startAtTieredEnd;
+        this.complain = complain;
     }
 
     /** Handles the part of a response that belongs to one partition. Called on its worker. */
@@ -103,8 +110,13 @@ final class CopyWriter {
 
     private void append(FollowedPartition copy, PartitionData data, Runnable finished) {
         var fetched = data.records();
-        var records =
-                fetched == null || fetched.sizeBytes() == 0 ? WireReader.NO_BUFFER : wholeBatches(fetched.buffer());
+        var usable = fetched == null || fetched.sizeBytes() == 0 ? NO_BATCHES : usable(copy, fetched.buffer());
+        var records = usable.batches();
+        if (usable.isDoubtful() && !records.hasRemaining()) {
+            refuse(copy, "the leader's batches are out of order");
+            finished.run();
+            return;
+        }
         copy.highWatermark = data.highWatermark();
         throttle.count(copy.partition.name(), records.remaining());
         var log = copy.partition.log().view();
@@ -125,6 +137,19 @@ final class CopyWriter {
         } else {
             store(copy, data, records, finished);
         }
+    }
+
+    /** If the leader finds no damage, its epochs really go back, which an old log from Kafka may have. */
+    private static FetchedBatches usable(FollowedPartition copy, ByteBuffer records) {
+        var log = copy.partition.log();
+        int lowestEpoch = copy.errors < DOUBTS_OF_EPOCHS ? Math.max(0, log.end().epoch()) : -1;
+        boolean isCopied = copy.partition.leadership().firstEpoch() > 0;
+        return FetchedBatches.of(records, isCopied ? -1 : lowestEpoch, copy.leaderEpoch);
+    }
+
+    private void refuse(FollowedPartition copy, String reason) {
+        complain.accept(copy);
+        pause.accept(copy, reason);
     }
 
     /**
@@ -161,24 +186,13 @@ final class CopyWriter {
                         refusal -> {
                             if (refusal == null) {
                                 copy.errors = 0;
+                            } else if (FollowerReplica.blamesBatches(refusal)) {
+                                refuse(copy, refusal);
                             } else {
                                 pause.accept(copy, refusal);
                             }
                             finished.run();
                         });
-    }
-
-    /** Leaves out the last batch if the size limit of the request has cut it off. */
-    private static ByteBuffer wholeBatches(ByteBuffer records) {
-        int end = records.position();
-        while (records.limit() - end >= RecordBatch.LOG_OVERHEAD_BYTES) {
-            long next = end + (long) RecordBatch.LOG_OVERHEAD_BYTES + records.getInt(end + Long.BYTES);
-            if (next <= end || next > records.limit()) {
-                break;
-            }
-            end = (int) next;
-        }
-        return records.limit(end);
     }
 
     /**

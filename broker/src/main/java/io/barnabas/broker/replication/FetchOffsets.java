@@ -15,6 +15,7 @@ import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.barnabas.protocol.message.ListOffsetsResponse;
+import io.barnabas.protocol.message.ReadReplicaRangeRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,6 +111,18 @@ final class FetchOffsets {
                             ? null
                             : String.valueOf(CompletableFutures.unwrap(failure).getMessage()));
         });
+    }
+
+    /** Has the leader check the segment at the fetch offset. One of an earlier release cannot, which changes nothing. */
+    void complain(FollowedPartition copy) {
+        var id = copy.partition.id();
+        var request = new ReadReplicaRangeRequest()
+                .topicName(id.topic())
+                .topicId(id.topicId())
+                .partitionIndex(id.partition())
+                .fromOffset(copy.partition.log().view().logEndOffset())
+                .onlyCheck(true);
+        var unused = peers.send(leaderId, Lane.REPAIR, request, settings.answerMs());
     }
 
     private void moveTo(FollowedPartition copy, long leaderStart, long leaderEnd) {

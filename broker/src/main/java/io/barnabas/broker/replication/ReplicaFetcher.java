@@ -97,7 +97,13 @@ final class ReplicaFetcher {
         this.patience = new WriteStallTimeout(clock);
         this.offsets = new FetchOffsets(leaderId, peers, settings, timer, this::leaveOut, this::pause, this::resume);
         this.writer = new CopyWriter(
-                leaderId, throttle, clock, this::pause, offsets::resetFetchOffset, offsets::startAtTieredEnd);
+                leaderId,
+                throttle,
+                clock,
+                this::pause,
+                offsets::resetFetchOffset,
+                offsets::startAtTieredEnd,
+                offsets::complain);
         this.partitions = new CopiedPartitions(settings, throttle, this::awaitReady);
     }
 

@@ -303,6 +303,14 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
     }
 
     @Override
+    public void onRepaired(Partition partition) {
+        if (partition.name().topic().equals(topic)
+                && failed.contains(partition.name().partition())) {
+            onLeading(partition);
+        }
+    }
+
+    @Override
     public void onResigned(Partition partition) {
         if (partition.name().topic().equals(topic)) {
             int number = partition.name().partition();

@@ -27,6 +27,7 @@ import io.barnabas.broker.handler.data.FetchHandler;
 import io.barnabas.broker.handler.data.FetchSessions;
 import io.barnabas.broker.handler.data.ListOffsetsHandler;
 import io.barnabas.broker.handler.data.NearestReplicas;
+import io.barnabas.broker.handler.data.ReadReplicaRangeHandler;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
@@ -53,6 +54,7 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsResponse;
+import io.barnabas.protocol.message.ReadReplicaRangeRequest;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -454,7 +456,9 @@ final class ReplicatedPartition implements AutoCloseable {
                 answer.completeExceptionally(new IOException("unreachable"));
                 return;
             }
-            Handler<?> handler = request.apiKey() == fetchHandler.api().id() ? fetchHandler : offsetsHandler;
+            Handler<?> handler = request instanceof ReadReplicaRangeRequest
+                    ? new ReadReplicaRangeHandler(partitions, Runnable::run)
+                    : request.apiKey() == fetchHandler.api().id() ? fetchHandler : offsetsHandler;
             var connection = new Connection(
                     1, "L", InetAddress.getLoopbackAddress(), task -> post(0, task), Authorizer.ALLOW_ALL);
             var context = new RequestContext(connection, handler.api(), handler.highestVersion(), 1, "replica");

@@ -346,7 +346,13 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<FullLogDirsResponse> fullLogDirs(FullLogDirsRequest request) {
-        return call(now -> fullDisks.report(now, request));
+        var reported = call(now -> fullDisks.report(now, request));
+        if (!request.damagedReplicas().isEmpty()) {
+            // The broker repeats its report, so it need not wait for the handovers.
+            var unused = reported.thenCompose(
+                    response -> callWithHandover(now -> fullDisks.replaceDamagedLeaders(now, request.brokerId())));
+        }
+        return reported;
     }
 
     public CompletionStage<ReplicaLogEndsResponse> replicaLogEnds(ReplicaLogEndsRequest request) {

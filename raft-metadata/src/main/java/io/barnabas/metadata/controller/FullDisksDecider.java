@@ -1,6 +1,10 @@
 package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.DirectoryIds;
@@ -8,6 +12,7 @@ import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.message.FullLogDirsRequest;
 import io.barnabas.protocol.message.FullLogDirsResponse;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
@@ -17,7 +22,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * Keeps partitions writable while a disk is full: FullLogDirs (API 1004, v0), which is our own. Replicas that have
  * space take over the leadership. A replica that can write nothing also leaves the in-sync replicas if enough others
  * are in sync, so that producers do not wait for it. If no replica has space, everything stays as it is, and records
- * can still be read.
+ * can still be read. A leader whose log stays damaged gives way likewise.
  */
 final class FullDisksDecider {
     private final EffectiveConfigs configs;
@@ -36,6 +41,11 @@ final class FullDisksDecider {
         }
         int broker = request.brokerId();
         sessions.full(image.cluster().broker(broker), request.almostFullLogDirs(), request.fullLogDirs());
+        sessions.damaged(
+                image.cluster().broker(broker),
+                request.damagedReplicas().stream()
+                        .map(each -> new PartitionId(each.topicId(), each.partitionIndex()))
+                        .collect(Collectors.toCollection(LinkedHashSet::new)));
         var records = new ArrayList<ApiMessage>();
         if (!request.almostFullLogDirs().isEmpty() || !request.fullLogDirs().isEmpty()) {
             replicas.forEach(image, broker, (topic, partition) -> {
@@ -58,6 +68,34 @@ final class FullDisksDecider {
                                 + " partitions continue on other brokers");
     }
 
+    /** Lets whole replicas lead in place of those that a broker has reported as damaged. It has no side effects. */
+    Decision<Void> replaceDamagedLeaders(MetadataImage image, int broker) {
+        var records = new ArrayList<ApiMessage>();
+        var reporter = image.cluster().broker(broker);
+        for (var id : reporter == null ? Set.<PartitionId>of() : sessions.damaged(reporter)) {
+            var topic = image.topics().byId(id.topicId());
+            var partition = topic == null ? null : topic.partition(id.partition());
+            if (partition != null && partition.leader() == broker) {
+                int next = successor(image, partition, broker, replica -> !sessions.damaged(
+                                image.cluster().broker(replica))
+                        .contains(id));
+                if (next != PartitionImage.NO_LEADER) {
+                    records.add(new PartitionChangeRecord()
+                            .topicId(topic.id())
+                            .partitionId(id.partition())
+                            .leader(next));
+                }
+            }
+        }
+        return Decision.divisible(
+                records,
+                null,
+                records.isEmpty()
+                        ? null
+                        : "Broker " + broker + " has damaged logs, so other brokers lead " + records.size()
+                                + " partitions");
+    }
+
     /** @return null if the partition stays as it is */
     private PartitionChangeRecord relieve(
             MetadataImage image, TopicImage topic, PartitionImage partition, int broker, boolean isFull) {
@@ -65,7 +103,7 @@ final class FullDisksDecider {
             return null;
         }
         boolean leads = partition.leader() == broker;
-        int next = leads ? successor(image, partition, broker) : partition.leader();
+        int next = leads ? successor(image, partition, broker, replica -> true) : partition.leader();
         var others = Elections.without(partition.isr(), broker);
         boolean leaves = isFull && others.size() >= configs.minInsyncReplicas(image, topic, partition, others);
         if (next == PartitionImage.NO_LEADER || !leads && !leaves) {
@@ -80,12 +118,13 @@ final class FullDisksDecider {
         return leaves ? change.isr(others) : change;
     }
 
-    private int successor(MetadataImage image, PartitionImage partition, int broker) {
+    private int successor(MetadataImage image, PartitionImage partition, int broker, IntPredicate isFit) {
         for (int replica : partition.replicas()) {
             if (replica != broker
                     && partition.isr().contains(replica)
                     && image.cluster().isActive(replica)
-                    && hasSpace(image, partition, replica)) {
+                    && hasSpace(image, partition, replica)
+                    && isFit.test(replica)) {
                 return replica;
             }
         }

@@ -277,7 +277,7 @@ final class PartitionsDecider {
             change = new LogEndElections(image, configs, sessions)
                     .elect(topic, partition, true)
                     .orElse(null);
-        } else if (sessions.preferredHasSpace(image, partition)) {
+        } else if (sessions.preferredCanStay(image, topic, partition)) {
             change = elections.change(topic, partition, partition.isr(), partition.recovering(), kind);
         }
         if (change == null) {

@@ -66,7 +66,7 @@ final class PreferredElections {
         var partition = topic == null ? null : topic.partition(place.partition());
         if (partition == null
                 || partition.leader() == partition.replicas().get(0)
-                || !sessions.preferredHasSpace(image, partition)) {
+                || !sessions.preferredCanStay(image, topic, partition)) {
             return null;
         }
         return Elections.among(image, configs)

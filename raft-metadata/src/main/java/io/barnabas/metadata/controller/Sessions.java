@@ -13,6 +13,7 @@ import io.barnabas.metadata.controller.BrokerProcesses.Observations;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 
@@ -38,6 +39,8 @@ final class Sessions {
         long shutdownIndex = -1;
         /** The log directories whose disks are full or almost full. */
         Set<Uuid> fullDirectories = Set.of();
+        /** The replicas that lack records, and could not repair themselves. */
+        Set<PartitionId> damaged = Set.of();
 
         final Map<PartitionId, ReplicaLogEnd> logEnds = new HashMap<>();
 
@@ -178,11 +181,22 @@ final class Sessions {
         return !of(broker).fullDirectories.contains(directory);
     }
 
-    /** Whether the preferred replica has disk space. Otherwise it would lose the leadership again at once. */
-    boolean preferredHasSpace(MetadataImage image, PartitionImage partition) {
+    /** Remembers the damaged replicas of a broker, instead of those that it reported before. */
+    void damaged(BrokerImage broker, Set<PartitionId> partitions) {
+        of(broker).damaged = partitions;
+    }
+
+    Set<PartitionId> damaged(BrokerImage broker) {
+        return of(broker).damaged;
+    }
+
+    /** Whether the preferred replica has disk space and all its records. Otherwise it would lose the leadership again at once. */
+    boolean preferredCanStay(MetadataImage image, TopicImage topic, PartitionImage partition) {
         int preferred = partition.replicas().get(0);
         var broker = image.cluster().broker(preferred);
-        return broker == null || hasSpace(broker, partition.directoryOf(preferred));
+        return broker == null
+                || (hasSpace(broker, partition.directoryOf(preferred))
+                        && !damaged(broker).contains(new PartitionId(topic.id(), partition.partition())));
     }
 
     /** What this process of a broker has reported about its replicas without a leader. The caller adds to it. */

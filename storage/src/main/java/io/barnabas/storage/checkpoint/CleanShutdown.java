@@ -23,11 +23,14 @@ public final class CleanShutdown {
 
     private static final Pattern EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,19})");
 
+    /** Apache Kafka and earlier releases ignore this field, and write a marker without it. */
+    private static final String LISTS = "\"listsSegments\":true";
+
     private CleanShutdown() {}
 
     /** Writes the marker, durably. Precondition: all logs and checkpoints of the directory are durable. */
     public static void mark(Disk disk, Path logDirectory, long brokerEpoch) throws IOException {
-        var text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
+        var text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "," + LISTS + "}";
         disk.replace(logDirectory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -45,6 +48,11 @@ public final class CleanShutdown {
         } catch (NumberFormatException e) {
             return OptionalLong.empty();
         }
+    }
+
+    /** Whether the broker that wrote the marker kept the lists of segments up to date. Precondition: there is a marker. */
+    public static boolean hadLists(Disk disk, Path logDirectory) throws IOException {
+        return new String(disk.readAll(logDirectory.resolve(FILE)), StandardCharsets.UTF_8).contains(LISTS);
     }
 
     /**

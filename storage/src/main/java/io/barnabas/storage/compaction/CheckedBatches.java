@@ -30,21 +30,29 @@ final class CheckedBatches {
         try {
             var scan = new BatchScan(
                     channel, position, segment.sizeBytes(), context.settings().bufferBytes());
+            long nextOffset = segment.baseOffset();
             while (scan.next()) {
                 context.goOn();
                 var batch = scan.batch();
                 context.throttle(batch.sizeBytes());
                 if (!batch.crcIsValid()) {
-                    throw new CorruptRecordsException("The batch at offset " + batch.baseOffset() + " (" + segment
-                            + ", position " + scan.position() + ") does not match its checksum");
+                    throw new DamagedSegmentException(
+                            segment,
+                            "The batch at offset " + batch.baseOffset() + " (" + segment + ", position "
+                                    + scan.position() + ") does not match its checksum");
                 }
+                if (batch.baseOffset() < nextOffset) {
+                    throw new DamagedSegmentException(
+                            segment, "The offsets of " + segment + " go back at " + nextOffset);
+                }
+                nextOffset = batch.nextOffset();
                 if (!reader.take(batch)) {
                     return false;
                 }
             }
             if (scan.position() != segment.sizeBytes()) {
-                throw new CorruptRecordsException(
-                        "No complete batch at position " + scan.position() + " of " + segment);
+                throw new DamagedSegmentException(
+                        segment, "No complete batch at position " + scan.position() + " of " + segment);
             }
             return true;
         } finally {

@@ -7,8 +7,8 @@ import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.segment.Segment;
 
-/** Writes the batches that a compaction keeps to a new segment, as long as the disk has room. Not thread-safe. */
-final class CleanedSegmentWriter {
+/** Writes the batches that a compaction or a repair keeps to a new segment, as long as the disk has room. Not thread-safe. */
+public final class CleanedSegmentWriter {
     private static final int MAX_TIMESTAMP_AT = 35;
 
     private final Segment cleaned;
@@ -17,14 +17,14 @@ final class CleanedSegmentWriter {
     private final ByteBuffer out;
 
     /** @param out a buffer that nobody else uses meanwhile */
-    CleanedSegmentWriter(Segment cleaned, CompactionPlan plan, ByteBuffer out) {
+    public CleanedSegmentWriter(Segment cleaned, LogDirectory directory, int indexIntervalBytes, ByteBuffer out) {
         this.cleaned = cleaned;
-        this.directory = plan.log().directory();
-        this.indexIntervalBytes = plan.config().indexIntervalBytes();
+        this.directory = directory;
+        this.indexIntervalBytes = indexIntervalBytes;
         this.out = out.clear();
     }
 
-    void append(ByteBuffer kept, long lastOffset) throws IOException {
+    public void append(ByteBuffer kept, long lastOffset) throws IOException {
         int sizeBytes = kept.remaining();
         int position = Math.addExact(cleaned.sizeBytes(), out.position());
         long maxTimestampMs = kept.getLong(kept.position() + MAX_TIMESTAMP_AT);
@@ -40,7 +40,7 @@ final class CleanedSegmentWriter {
     }
 
     /** Makes the segment complete and durable, with a file of this date. */
-    void finish(long modifiedMs) throws IOException {
+    public void finish(long modifiedMs) throws IOException {
         writeOut();
         if (cleaned.sizeBytes() == 0) {
             cleaned.createFiles();
@@ -50,7 +50,8 @@ final class CleanedSegmentWriter {
         cleaned.force(true);
     }
 
-    private void writeOut() throws IOException {
+    /** Writes what waits in the buffer, so that the segment can be read. */
+    public void writeOut() throws IOException {
         if (out.position() > 0) {
             write(out.flip());
             out.clear();
@@ -60,7 +61,7 @@ final class CleanedSegmentWriter {
     private void write(ByteBuffer batches) throws IOException {
         if (batches.remaining() > directory.reserve().roomToCompact()) {
             throw new StorageException(
-                    "The disk of log directory " + directory + " became full during the compaction", null);
+                    "The disk of log directory " + directory + " became full while a segment was written again", null);
         }
         cleaned.write(new ByteBuffer[] {batches}, 1, batches.remaining());
     }

@@ -77,6 +77,9 @@ final class Cleaning {
             if (hasChanged()) {
                 throw changed();
             }
+            if (log.isDamage(e)) {
+                throw new CorruptRecordsException("A file is missing or too short: " + e, e);
+            }
             throw log.directory().failUnlessOutOfDescriptors("Cannot compact " + log.partition(), e);
         }
     }
@@ -235,7 +238,7 @@ final class Cleaning {
             write(group, cleaned);
         } catch (IOException e) {
             giveUp(cleaned);
-            throw e instanceof StorageException || hasChanged()
+            throw e instanceof StorageException || hasChanged() || log.isDamage(e)
                     ? e
                     : log.directory().failUnlessFull("Cannot write compacted segments of " + log.partition(), e);
         } catch (CleaningStoppedException | RuntimeException e) {
@@ -274,7 +277,8 @@ final class Cleaning {
     }
 
     private void write(List<Segment> group, Segment cleaned) throws IOException, CleaningStoppedException {
-        var writer = new CleanedSegmentWriter(cleaned, plan, out);
+        var writer =
+                new CleanedSegmentWriter(cleaned, log.directory(), plan.config().indexIntervalBytes(), out);
         transactions.keepIn(cleaned.transactionIndex());
         scan(group, transactions, batch -> {
             bytesRead += batch.sizeBytes();

@@ -12,7 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.Throttle;
 import io.barnabas.storage.log.PartitionLog;
@@ -128,6 +130,11 @@ public final class Compactor {
         return Optional.ofNullable(failures.get(log));
     }
 
+    /** Lets the next compaction of a log begin at once, because its damage has been repaired. */
+    public void forgetFailure(PartitionLog log) {
+        failures.remove(log);
+    }
+
     private long cleanableBytes(PartitionLog log) {
         try {
             return CompactionPlan.of(log, clock.nowMs()).cleanableBytes();
@@ -157,6 +164,7 @@ public final class Compactor {
             compact(plan, chosen.get().maxDelayMs());
             return true;
         } finally {
+            plan.log().directory().rewritten().remove(plan.log().partition());
             busy.remove(plan.log().partition());
         }
     }
@@ -217,14 +225,16 @@ public final class Compactor {
     }
 
     private void leaveAlone(PartitionLog log, Throwable cause) {
+        if (cause instanceof CorruptRecordsException) {
+            log.suspect(cause instanceof DamagedSegmentException in ? in.segmentOffset() : SuspectLogs.NO_OFFSET);
+        }
         var message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         failures.put(log, new CompactionFailure(false, message, clock.nowMs() + RETRY_AFTER_ERROR_MS));
-        LOG.error(
-                "{} cannot be compacted: {}. It grows, and the next attempt is in an hour. Inspect it with "
-                        + "kafka-dump-log --deep-iteration",
-                log,
-                message,
-                cause);
+        if (cause instanceof CorruptRecordsException) {
+            LOG.warn("{} cannot be compacted: {}. The next attempt follows its repair, or is in an hour", log, message);
+            return;
+        }
+        LOG.error("{} cannot be compacted: {}. It grows, and the next attempt is in an hour", log, message, cause);
     }
 
     private synchronized Optional<Choice> choose() {
@@ -255,7 +265,12 @@ public final class Compactor {
             }
         }
         maxDirtyRatio = dirtiest;
-        if (best == null) {
+        if (best == null
+                || !best.plan()
+                        .log()
+                        .directory()
+                        .rewritten()
+                        .add(best.plan().log().partition())) {
             return Optional.empty();
         }
         busy.add(best.plan().log().partition());
@@ -267,6 +282,7 @@ public final class Compactor {
         return log.config().compact()
                 && !log.isGone()
                 && !log.isMoving()
+                && log.view().damage().isEmpty()
                 && log.directory().isOnline()
                 && (failure == null || nowMs >= failure.retryMs())
                 && !busy.contains(log.partition());

@@ -47,6 +47,8 @@ public final class LogDirectory {
     private final DirectoryEntries entries = new DirectoryEntries(this);
     private final Set<TopicPartition> awaitingFlush = ConcurrentHashMap.newKeySet();
     private final Queue<Runnable> awaitingWriteback = new ConcurrentLinkedQueue<>();
+    private final SuspectLogs suspects = new SuspectLogs();
+    private final Set<TopicPartition> rewritten = ConcurrentHashMap.newKeySet();
     private final FlushTimes flushTimes;
     private final DirectReadBlocks directReadBlocks;
     private final Object marker = new Object();
@@ -55,6 +57,7 @@ public final class LogDirectory {
 
     private volatile Uuid id;
     private volatile boolean cordoned;
+    private volatile boolean hadListsAtShutdown;
     private volatile boolean hasUnsavedDeletions;
 
     /**
@@ -80,6 +83,24 @@ public final class LogDirectory {
     /** Each task writes dirty pages of one log to the disk, and may wait for it. Nothing depends on their being run. */
     public Queue<Runnable> awaitingWriteback() {
         return awaitingWriteback;
+    }
+
+    public SuspectLogs suspects() {
+        return suspects;
+    }
+
+    /** The partitions for which a compaction or a repair writes new segments. Both use the same file names. */
+    public Set<TopicPartition> rewritten() {
+        return rewritten;
+    }
+
+    /** See {@link CleanShutdown#hadLists}. */
+    public boolean hadListsAtShutdown() {
+        return hadListsAtShutdown;
+    }
+
+    public void hadListsAtShutdown(boolean hadLists) {
+        hadListsAtShutdown = hadLists;
     }
 
     public DirectReadBlocks directReadBlocks() {

@@ -101,6 +101,11 @@ public final class DirectFile implements Closeable {
         return Optional.of(new Chunk.FileRange(loaded, range.position(), range.sizeBytes()));
     }
 
+    /** Like the method of a file channel, for aligned arguments. */
+    int read(ByteBuffer buffer, long position) throws IOException {
+        return channel.read(buffer, position);
+    }
+
     private void read(ByteBuffer[] buffers, long start, long bytes) throws IOException {
         channel.position(start);
         for (long done = 0; done < bytes; ) {

@@ -234,6 +234,13 @@ public final class LeasedFile implements FileSource {
         set.disk().forceDirectory(directory());
     }
 
+    /** Whether the file has a name. One that was deleted can still be read while it is open. */
+    public boolean exists() {
+        synchronized (this) {
+            return set.disk().exists(path());
+        }
+    }
+
     /** Deletes the file, if it is there. */
     public void delete() throws IOException {
         synchronized (this) {

@@ -1,5 +1,6 @@
 package io.barnabas.storage.index;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -63,6 +64,14 @@ abstract class SortedEntries {
     public final int entries() {
         var now = tail;
         return now.firstEntry + now.count;
+    }
+
+    /** Throws if the file is missing or too short for the entries that were written to it. */
+    public final void probeFile() throws IOException {
+        int written = tail.firstEntry;
+        if (written > 0) {
+            entry(written - 1, this::key);
+        }
     }
 
     /** Whether entries were ever written to the file, or cut off, through this object. */
@@ -242,7 +251,7 @@ abstract class SortedEntries {
         while (block.hasRemaining()) {
             int read = channel.read(block, position + block.position());
             if (read < 0) {
-                throw new IOException("Index " + file + " ends before its entry " + (firstEntry + entries - 1));
+                throw new EOFException("Index " + file + " ends before its entry " + (firstEntry + entries - 1));
             }
         }
         return block;

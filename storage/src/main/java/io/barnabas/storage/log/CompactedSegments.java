@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.recovery.ProducerRebuild;
 import io.barnabas.storage.segment.Segment;
@@ -23,13 +24,31 @@ final class CompactedSegments {
         if (log.gone || log.follower != null || log.truncations != truncationsBefore || !log.chain.hasRolled(old)) {
             return false;
         }
-        var directory = log.context.directory();
-        directory.ensureOnline();
+        if (!log.damage.isEmpty()) {
+            // The compaction may have taken missing records for a gap.
+            return false;
+        }
+        log.context.directory().ensureOnline();
         secureProducersAfter(old, nowMs);
+        return swap(old, cleaned, log.damage, nowMs);
+    }
+
+    /**
+     * Returns false, with nothing replaced, if there is no file descriptor.
+     *
+     * @param damage that of the log afterwards
+     */
+    boolean swap(List<Segment> old, Segment cleaned, LogDamage damage, long nowMs) throws StorageException {
+        if (!log.segmentList.beginChange(
+                cleaned.baseOffset(), old.get(old.size() - 1).baseOffset() + 1)) {
+            return false;
+        }
+        var directory = log.context.directory();
         long deleteMs = nowMs + log.config.fileDeleteDelayMs();
         try {
             cleaned.rename(SegmentNames.CLEANED, SegmentNames.SWAP);
             log.chain.replace(old, cleaned);
+            log.damage = damage;
             log.publish();
             var retired = new ArrayList<Path>();
             for (var segment : old) {
@@ -43,6 +62,8 @@ final class CompactedSegments {
             return true;
         } catch (IOException e) {
             throw log.failed("swap compacted segments of", e);
+        } finally {
+            log.segmentList.endChange();
         }
     }
 
@@ -63,7 +84,7 @@ final class CompactedSegments {
     }
 
     void cleanedUpTo(long offset, CompactionLeftovers remains, int truncationsBefore) {
-        if (log.truncations == truncationsBefore && log.follower == null) {
+        if (log.truncations == truncationsBefore && log.follower == null && log.damage.isEmpty()) {
             log.cleanedOffset = offset;
             log.remains = remains;
         }

@@ -76,6 +76,11 @@ final class Flusher {
         return durable > activeBase ? durable - 1 : durable;
     }
 
+    /** The segments that end at or below this offset are on stable storage, with their names and indexes. */
+    long completeUpTo() {
+        return Math.min(recoveryPoint, indexesForcedUpTo);
+    }
+
     /** Whether {@link #flushRolled} has anything to do. */
     boolean hasUnflushedRolled(LogView view) {
         return view.active().baseOffset() > Math.min(recoveryPoint, indexesForcedUpTo);

@@ -1,15 +1,19 @@
 package io.barnabas.storage.log;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.DamagedRangeException;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.segment.BatchHeaders;
@@ -44,20 +48,27 @@ final class LogReader {
         if (offset >= limit || maxBytes <= 0 && !atLeastOneBatch) {
             return view.emptyRead(isolation);
         }
+        var damaged = view.damage().firstBetween(offset, limit).orElse(null);
+        if (damaged != null && damaged.fromOffset() <= offset) {
+            throw new DamagedRangeException(damaged);
+        }
         int index = view.segmentOf(offset);
         var first = find(view, index, offset);
         while (first == null && ++index < view.segmentCount()) {
             first = find(view, index, offset);
         }
         if (first == null) {
-            return view.emptyRead(isolation);
+            return nothingBefore(damaged, view, isolation);
         }
-        int end = endPosition(view, index, limit);
+        int end = damaged == null ? endPosition(view, index, limit) : positionOf(damaged, view, index);
+        if (index + 1 < view.segmentCount()) {
+            ensureHas(view.segment(index), end);
+        }
         int available = end - first.position();
         int sizeBytes = Math.min(maxBytes, available);
         if (sizeBytes < first.sizeBytes()) {
             if (available < first.sizeBytes()) {
-                return view.emptyRead(isolation);
+                return nothingBefore(damaged, view, isolation);
             }
             if (!atLeastOneBatch) {
                 var noneAborted = view.emptyRead(isolation).abortedTransactions();
@@ -78,6 +89,37 @@ final class LogReader {
         var lease = forResponse ? segment.log().passToResponse() : null;
         var range = new Chunk.FileRange(lease != null ? lease : segment.log(), first.position(), sizeBytes);
         return new ReadResult(ErrorCode.NONE, RecordBytes.of(List.of(range)), aborted, view, available);
+    }
+
+    /** If sendfile met the end of the file, the whole connection would fail, and nobody would check the log. */
+    private static void ensureHas(Segment segment, int bytes) throws IOException {
+        var channel = segment.log().acquire();
+        try {
+            if (channel.size() < bytes) {
+                throw new EOFException("Segment file " + segment + " ends before position " + bytes);
+            }
+        } finally {
+            segment.log().release();
+        }
+    }
+
+    /** The result for a read that finds only a gap, up to its limit or to damage. */
+    private static ReadResult nothingBefore(DamagedRange damaged, LogView view, ReadIsolation isolation) {
+        if (damaged != null) {
+            throw new DamagedRangeException(damaged);
+        }
+        return view.emptyRead(isolation);
+    }
+
+    /** Where a read in a segment must end, so that it leaves out a damaged range and all that follows. */
+    private static int positionOf(DamagedRange damaged, LogView view, int index) throws IOException {
+        long base = view.segment(index).baseOffset();
+        if (base > damaged.segmentOffset()) {
+            return 0;
+        }
+        return base == damaged.segmentOffset() && damaged.position() != DamagedRange.NO_POSITION
+                ? damaged.position()
+                : endPosition(view, index, damaged.fromOffset());
     }
 
     /** See {@link PartitionLog#readForResponse}. */
@@ -106,6 +148,7 @@ final class LogReader {
      * @throws CorruptRecordsException if a damaged batch may hide records there
      */
     static boolean isGap(LogView view, long from, long to) throws IOException {
+        view.damage().ensureNoneBetween(from, to);
         for (int i = view.segmentOf(from); i < view.segmentCount(); i++) {
             var segment = view.segment(i);
             if (segment.baseOffset() < to && segment.isCutShort(from, view.sizeBytes(i))) {
@@ -116,6 +159,21 @@ final class LogReader {
         return true;
     }
 
+    /** Reads what a truncation at an offset would, and fails as it would. Always returns true. */
+    static boolean canCutAt(LogView view, long offset) throws IOException {
+        int index = view.segmentOf(offset);
+        var segment = view.segment(index);
+        // The producers are then read from what stays of this segment.
+        view.damage().ensureNoneBetween(Math.max(segment.baseOffset(), view.localStartOffset()), offset);
+        if (view.damageAt(offset).isEmpty()) {
+            segment.find(offset, view.sizeBytes(index));
+        }
+        segment.transactionIndex().all();
+        segment.offsetIndex().probeFile();
+        segment.timeIndex().probeFile();
+        return true;
+    }
+
     private static BatchTail.Place find(LogView view, int index, long offset) throws IOException {
         var recent = view.recent(index, offset);
         if (recent != null) {
@@ -123,7 +181,25 @@ final class LogReader {
         }
         var segment = view.segment(index);
         var exact = startingAt(segment, offset, view.sizeBytes(index));
-        return exact != null ? exact : segment.find(offset, view.sizeBytes(index));
+        var place = exact != null ? exact : segment.find(offset, view.sizeBytes(index));
+        if (exact == null && place != null) {
+            ensureInOrder(view, index, place, offset);
+        }
+        return place;
+    }
+
+    /** A base offset that damage has raised looks like a gap, and would make a reader skip records. */
+    private static void ensureInOrder(LogView view, int index, BatchTail.Place place, long offset) throws IOException {
+        var segment = view.segment(index);
+        try (var headers = new BatchHeaders(segment.log(), place.position(), view.sizeBytes(index))) {
+            if (headers.next() && headers.baseOffset() > offset) {
+                long last = headers.lastOffset();
+                if (last >= view.endOffset(index) || (headers.next() && headers.baseOffset() <= last)) {
+                    throw new CorruptRecordsException(
+                            "The offsets are out of order at position " + place.position() + " of " + segment);
+                }
+            }
+        }
     }
 
     /**
@@ -161,14 +237,23 @@ final class LogReader {
      */
     private static List<AbortedTransaction> aborted(LogView view, int index, long fetchOffset, int endPosition)
             throws IOException {
-        if (!hasAborted(view, index)) {
+        if (view.damage().isEmpty() && !hasAborted(view, index)) {
             return List.of();
         }
         long indexed =
                 endPosition < view.sizeBytes(index) ? view.segment(index).offsetAtOrAfterPosition(endPosition) : -1;
         long upperBound = indexed >= 0 ? indexed : view.endOffset(index);
+        return abortedBetween(view, fetchOffset, upperBound);
+    }
+
+    /** See {@link PartitionLog#abortedBetween}. */
+    static List<AbortedTransaction> abortedBetween(LogView view, long fetchOffset, long upperBound) throws IOException {
         var found = new ArrayList<AbortedTransaction>();
-        for (int i = index; i < view.segmentCount(); i++) {
+        for (int i = view.segmentOf(fetchOffset); i < view.segmentCount(); i++) {
+            long base = view.segment(i).baseOffset();
+            if (view.damage().lacksAborts(base)) {
+                throw new DamagedRangeException(DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX));
+            }
             if (view.segment(i).transactionIndex().collectAborted(fetchOffset, upperBound, found)) {
                 break;
             }
@@ -187,6 +272,13 @@ final class LogReader {
 
     /** The first record at or after the log start whose timestamp is at or above the given one. */
     static TimestampOffset offsetForTimestamp(LogView view, long timestampMs) throws IOException {
+        var found = firstReadableRecord(view, timestampMs);
+        view.damage()
+                .ensureNoneBetween(view.localStartOffset(), found.offset() < 0 ? Long.MAX_VALUE : found.offset() + 1);
+        return found;
+    }
+
+    private static TimestampOffset firstReadableRecord(LogView view, long timestampMs) throws IOException {
         for (int i = 0; i < view.segmentCount(); i++) {
             var segment = view.segment(i);
             if (segment.maxTimestamp().timestampMs() < timestampMs) {
@@ -256,6 +348,7 @@ final class LogReader {
 
     /** The first record with the largest timestamp of all segments. As in Kafka, it may lie below the log start. */
     static TimestampOffset offsetOfMaxTimestamp(LogView view) throws IOException {
+        view.damage().ensureNoneBetween(view.localStartOffset(), Long.MAX_VALUE);
         int index = 0;
         for (int i = 1; i < view.segmentCount(); i++) {
             if (view.segment(i).maxTimestamp().timestampMs()
@@ -283,7 +376,7 @@ final class LogReader {
         var bytes = ByteBuffer.allocate(headers.sizeBytes());
         while (bytes.hasRemaining()) {
             if (segment.log().channel().read(bytes, (long) headers.position() + bytes.position()) < 0) {
-                throw new IOException("Segment file " + segment + " ends inside the batch at " + headers.position());
+                throw new EOFException("Segment file " + segment + " ends inside the batch at " + headers.position());
             }
         }
         return new RecordBatch().wrap(bytes.flip(), 0);

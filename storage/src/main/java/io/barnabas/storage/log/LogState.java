@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
@@ -30,6 +32,7 @@ final class LogState {
     final Appender appender;
     final Flusher flusher;
     final RecoveryCheckpoint recoveryCheckpoint;
+    final SegmentListFile segmentList;
 
     volatile LogConfig config;
     volatile LogView view;
@@ -91,6 +94,7 @@ final class LogState {
     long localStartOffset;
 
     long highWatermark;
+    LogDamage damage;
 
     /** @param onStableStorage whether the partition's directory is known to survive a power loss */
     LogState(
@@ -127,7 +131,26 @@ final class LogState {
                 onStableStorage,
                 nowMs);
         this.recoveryCheckpoint = new RecoveryCheckpoint(flusher, loaded.recoveryPoint());
-        publish();
+        takeDamage(loaded.damage());
+        updateView();
+        this.segmentList = new SegmentListFile(this, loaded.listed());
+        scheduleFlush();
+        if (!damage.isEmpty()) {
+            context.directory().suspects().add(partition(), SuspectLogs.NO_OFFSET);
+        }
+    }
+
+    /**
+     * A repair may bring records that this replica had removed. So the log counts as not compacted from there on, and no
+     * replica removes their tombstones before this one has been compacted again.
+     */
+    void takeDamage(LogDamage known) {
+        damage = known;
+        compactionReach = Math.max(compactionReach, known.isEmpty() ? PartitionLog.NEVER_CLEANED : cleanedOffset);
+        known.firstBetween(0, cleanedOffset).ifPresent(first -> {
+            cleanedOffset = first.segmentOffset();
+            remains = CompactionLeftovers.UNKNOWN;
+        });
     }
 
     /** Linux reports lost pages only once, so this must not run beside a flush or a writeback that gets the error. */
@@ -163,11 +186,15 @@ final class LogState {
     }
 
     void publish() {
+        updateView();
+        scheduleFlush();
+    }
+
+    private void updateView() {
         long firstUnstable = producers.firstUnstableOffset();
         long lastStable =
                 firstUnstable < 0 ? highWatermark : Math.min(highWatermark, Math.max(firstUnstable, localStartOffset));
-        view = chain.view(logStartOffset(), localStartOffset, highWatermark, lastStable);
-        scheduleFlush();
+        view = chain.view(logStartOffset(), localStartOffset, highWatermark, lastStable, damage);
     }
 
     /**
@@ -183,6 +210,7 @@ final class LogState {
     void scheduleFlush() {
         var now = view;
         if (flusher.hasUnflushedRolled(now)
+                || segmentList.isDue(now)
                 || (config.flushMs() != Long.MAX_VALUE && now.logEndOffset() > flusher.recoveryPoint())) {
             context.directory().awaitingFlush().add(partition());
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.file.StorageException;
@@ -50,7 +51,9 @@ public final class LogSwap {
                 from.chain.nextOffset(),
                 from.flusher.recoveryPoint(),
                 from.epochs,
-                from.producers);
+                from.producers,
+                from.damage,
+                null);
         return PartitionLog.of(new LogState(
                         context,
                         from.topicId.in(context.path()),
@@ -185,7 +188,9 @@ public final class LogSwap {
                 end,
                 end,
                 source.epochs.copyTo(path),
-                source.producers);
+                source.producers,
+                LogDamage.NONE,
+                null);
         var state = new LogState(
                 context,
                 copy.topicId.in(path),

@@ -1,13 +1,16 @@
 package io.barnabas.storage.log;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.retention.SegmentFacts;
 import io.barnabas.storage.segment.BatchTail;
 import io.barnabas.storage.segment.Segment;
@@ -26,6 +29,7 @@ public final class LogView {
     private final int activeSizeBytes;
     private final BatchTail tail;
     private final int tailCount;
+    private final LogDamage damage;
 
     // Created when needed. They are immutable, so threads may race for them.
     private ReadResult emptyRead;
@@ -40,7 +44,8 @@ public final class LogView {
             Segment[] segments,
             int activeSizeBytes,
             BatchTail tail,
-            int tailCount) {
+            int tailCount,
+            LogDamage damage) {
         this.logStartOffset = logStartOffset;
         this.localStartOffset = localStartOffset;
         this.logEndOffset = logEndOffset;
@@ -50,6 +55,7 @@ public final class LogView {
         this.activeSizeBytes = activeSizeBytes;
         this.tail = tail;
         this.tailCount = tailCount;
+        this.damage = damage;
     }
 
     /** First offset that may be read. */
@@ -80,6 +86,24 @@ public final class LogView {
     /** Offset below which no transaction is open. */
     public long lastStableOffset() {
         return lastStableOffset;
+    }
+
+    public LogDamage damage() {
+        return damage;
+    }
+
+    /** The bad bytes that begin where an offset should. */
+    Optional<DamagedRange> damageAt(long offset) {
+        return damage.inSegment(segments[segmentOf(offset)].baseOffset()).stream()
+                .filter(range -> range.position() != DamagedRange.NO_POSITION)
+                .filter(range -> range.fromOffset() == offset)
+                .findFirst();
+    }
+
+    /** What the segment with an offset should have in this view. */
+    public WholeBatches.Extent extentAt(long offset) {
+        int index = segmentOf(offset);
+        return new WholeBatches.Extent(segments[index], sizeBytes(index), endOffset(index));
     }
 
     /** Number of segments, at least 1. */
@@ -228,13 +252,19 @@ public final class LogView {
     }
 
     /** The facts about each segment that retention needs, oldest first. */
-    List<SegmentFacts> facts(boolean mayHaveGaps) throws IOException {
-        var facts = new ArrayList<SegmentFacts>(segments.length);
-        for (int i = 0; i < segments.length; i++) {
-            long timeMs = mayHaveGaps && i + 1 < segments.length ? newestOffsetMs(segments[i]) : largestTimestampMs(i);
-            facts.add(new SegmentFacts(segments[i].baseOffset(), endOffset(i), sizeBytes(i), timeMs));
+    List<SegmentFacts> facts(boolean mayHaveGaps, long nowMs) throws IOException {
+        var facts = new SegmentFacts[segments.length];
+        long timeMs = -1;
+        for (int i = segments.length - 1; i >= 0; i--) {
+            if (damage.isEmpty() || damage.inSegment(segments[i].baseOffset()).isEmpty()) {
+                timeMs = mayHaveGaps && i + 1 < segments.length ? newestOffsetMs(segments[i]) : largestTimestampMs(i);
+            } else if (timeMs < 0) {
+                // A damaged segment may lack its newest records, so it is as young as the next one.
+                timeMs = nowMs;
+            }
+            facts[i] = new SegmentFacts(segments[i].baseOffset(), endOffset(i), sizeBytes(i), timeMs);
         }
-        return facts;
+        return Arrays.asList(facts);
     }
 
     BatchTail.Place recent(int segmentIndex, long offset) {

@@ -18,7 +18,8 @@ final class OffsetGaps {
         for (int i = view.segmentOf(offset - 1); i >= 0 && end < 0; i--) {
             end = endOfBatchesBelow(view.segment(i), view.sizeBytes(i), offset);
         }
-        return Math.min(offset, Math.max(end, view.localStartOffset()));
+        long start = Math.min(offset, Math.max(end, view.localStartOffset()));
+        return view.damage().firstBetween(start, offset).isPresent() ? offset : start;
     }
 
     /** Returns −1 if no batch of the segment begins below the offset. */

@@ -15,12 +15,18 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.damage.DamagedRangeException;
+import io.barnabas.storage.damage.FileDamage;
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.epoch.EpochEndOffset;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.journal.JournalEntries;
+import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.producer.ActiveProducer;
 import io.barnabas.storage.producer.LastRecord;
 import io.barnabas.storage.producer.ProducerLedger;
@@ -74,7 +80,7 @@ public final class PartitionLog {
     public static PartitionLog create(LogContext context, Uuid topicId, LogConfig config, long nowMs) {
         var empty = List.of(Segment.create(context.directory().files(), context.path(), 0, nowMs));
         var epochs = LeaderEpochs.empty(context.disk(), context.path());
-        var loaded = new LoadedLog(empty, 0, 0, 0, epochs, ledger(context));
+        var loaded = new LoadedLog(empty, 0, 0, 0, epochs, ledger(context), LogDamage.NONE, SegmentList.EMPTY);
         var idFile = TopicIdFile.of(context.disk(), context.path(), topicId);
         return new PartitionLog(new LogState(context, idFile, config, loaded, 0, NEVER_CLEANED, false, nowMs));
     }
@@ -311,7 +317,7 @@ public final class PartitionLog {
      */
     public ReadResult read(long offset, int maxBytes, ReadIsolation isolation, boolean atLeastOneBatch)
             throws StorageException {
-        return fromView(now -> LogReader.read(now, offset, maxBytes, isolation, atLeastOneBatch));
+        return fromView(offset, now -> LogReader.read(now, offset, maxBytes, isolation, atLeastOneBatch));
     }
 
     /**
@@ -331,9 +337,9 @@ public final class PartitionLog {
             try {
                 return LogReader.readForResponse(now, offset, maxBytes, maxCopiedBytes, isolation, atLeastOneBatch);
             } catch (IOException e) {
-                throwUnlessOutdated(now, e);
+                throwUnlessOutdated(now, offset, e);
             } catch (CorruptRecordsException e) {
-                throwUnlessOutdated(now, e);
+                throwUnlessOutdated(now, offset, e);
             }
         }
     }
@@ -345,12 +351,12 @@ public final class PartitionLog {
      * @throws CorruptRecordsException if damage may hide records there
      */
     public void verifyGap(long from, long to) throws StorageException {
-        fromView(now -> LogReader.isGap(now, from, to));
+        fromView(from, now -> LogReader.isGap(now, from, to));
     }
 
     /** The first of the offsets without a batch that lie just before this one; the same offset if there is none. Thread-safe. */
     public long startOfGapBefore(long offset) throws StorageException {
-        return fromView(now -> OffsetGaps.startBefore(now, offset));
+        return fromView(offset - 1, now -> OffsetGaps.startBefore(now, offset));
     }
 
     /** The first record whose timestamp is at or above this one. Thread-safe. */
@@ -364,7 +370,7 @@ public final class PartitionLog {
      * header. Thread-safe; may wait for the disk.
      */
     public long timestampAt(long offset) throws StorageException {
-        return fromView(now -> LogReader.timestampAt(now, offset));
+        return fromView(offset, now -> LogReader.timestampAt(now, offset));
     }
 
     /** The first record with the largest timestamp of all segments. It may lie below the log start. Thread-safe. */
@@ -386,34 +392,65 @@ public final class PartitionLog {
      * disk error, and the read is repeated with the new view.
      */
     private <T> T fromView(ViewReader<T> reader) throws StorageException {
+        return fromView(SuspectLogs.NO_OFFSET, reader);
+    }
+
+    private <T> T fromView(long offset, ViewReader<T> reader) throws StorageException {
         state.context.directory().ensureOnline();
         while (true) {
             var now = state.view;
             try {
                 return reader.read(now);
             } catch (IOException e) {
-                throwUnlessOutdated(now, e);
+                throwUnlessOutdated(now, offset, e);
             } catch (CorruptRecordsException e) {
-                throwUnlessOutdated(now, e);
+                throwUnlessOutdated(now, offset, e);
             }
         }
     }
 
-    private void throwUnlessOutdated(LogView read, IOException failure) throws StorageException {
+    private void throwUnlessOutdated(LogView read, long offset, IOException failure) throws StorageException {
         if (state.gone) {
             throw state.takenOut(failure);
         }
         if (!state.cutting && read.sameFiles(state.view)) {
+            if (isDamage(failure)) {
+                suspect(offset);
+                throw new CorruptRecordsException("Cannot read " + partition() + ": " + failure, failure);
+            }
             throw directory().failUnlessOutOfDescriptors("Cannot read " + partition(), failure);
         }
         Thread.yield();
     }
 
-    private void throwUnlessOutdated(LogView read, CorruptRecordsException failure) {
+    private void throwUnlessOutdated(LogView read, long offset, CorruptRecordsException failure) {
         if (!state.cutting && read.sameFiles(state.view)) {
+            if (!(failure instanceof DamagedRangeException)) {
+                suspect(offset);
+            }
             throw failure;
         }
         Thread.yield();
+    }
+
+    /** Whether a failed read shows damage in a file of this log, and not a failure of its disk. Thread-safe. */
+    public boolean isDamage(IOException failure) {
+        return FileDamage.caused(failure) && directory().disk().isDirectory(path());
+    }
+
+    /** Asks for a check of the segment with an offset, see {@link SuspectLogs}. Thread-safe. */
+    public void suspect(long offset) {
+        directory().suspects().add(partition(), offset);
+    }
+
+    /** The aborted transactions with records between two offsets, in the order of their markers. Thread-safe. */
+    public List<AbortedTransaction> abortedBetween(long fromOffset, long endOffset) throws StorageException {
+        return fromView(now -> LogReader.abortedBetween(now, fromOffset, endOffset));
+    }
+
+    /** Whether the log is or was compacted. Thread-safe. */
+    public boolean mayHaveGaps() {
+        return state.mayHaveGaps();
     }
 
     /**
@@ -505,6 +542,11 @@ public final class PartitionLog {
     /** Makes rolled segments and their indexes durable, if there is space. Thread-safe; may wait for the disk. */
     public void flushRolled(long nowMs) throws StorageException {
         state.flusher.flushRolled(state.viewForFlush, nowMs);
+    }
+
+    /** Adds the flushed segments to the log's list of segments, if there is space. Thread-safe; may wait for the disk. */
+    public void listSegments() throws StorageException {
+        state.segmentList.write();
     }
 
     /** Joins {@link LogDirectory#awaitingFlush} if rolled segments or {@code flush.ms} need a flush. Thread-safe. */
@@ -716,13 +758,17 @@ public final class PartitionLog {
     /** Removes all records at and above an offset, by whole batches. Durable when it returns. */
     public void truncateTo(long offset, long nowMs) throws StorageException {
         staged.writeOut(nowMs);
-        truncation().truncateTo(offset, nowMs);
+        if (offset < state.view.logEndOffset()) {
+            // Damage must show before the first file changes.
+            fromView(offset, now -> LogReader.canCutAt(now, offset));
+        }
+        new DamagedSegments(this).cut(() -> truncation().truncateTo(offset, nowMs));
     }
 
     /** Removes all records; the log continues, empty, at an offset. Durable when it returns. */
     public void truncateFullyAndStartAt(long offset, long nowMs) throws StorageException {
         staged.writeOut(nowMs);
-        truncation().truncateFullyAndStartAt(offset, nowMs);
+        new DamagedSegments(this).cut(() -> truncation().truncateFullyAndStartAt(offset, nowMs));
     }
 
     /**
@@ -749,7 +795,7 @@ public final class PartitionLog {
     public long deletableUpTo(boolean delete, long retentionMs, long retentionBytes, long nowMs)
             throws StorageException {
         return fromView(now -> {
-            var facts = now.facts(delete && retentionMs >= 0 && state.mayHaveGaps());
+            var facts = now.facts(delete && retentionMs >= 0 && state.mayHaveGaps(), nowMs);
             int count = Retention.deletable(
                     facts, delete, retentionMs, retentionBytes, now.localStartOffset(), now.highWatermark(), nowMs);
             return count == 0 ? facts.get(0).baseOffset() : facts.get(count - 1).nextOffset();
@@ -792,6 +838,7 @@ public final class PartitionLog {
             }
             // The flush skips a log without new records, but the next start counts on a durable topic id.
             state.topicId.force();
+            state.segmentList.writeLast();
             abandon();
         } catch (IOException e) {
             throw state.context.directory().failUnlessFull("Cannot close " + partition(), e);

@@ -17,7 +17,7 @@ public final class RetentionObstacles {
         }
         long expiredBeforeMs = nowMs - retentionMs;
         var view = log.view();
-        var facts = view.facts(log.state().mayHaveGaps());
+        var facts = view.facts(log.state().mayHaveGaps(), nowMs);
         var first = facts.get(0);
         if (first.nextOffset() <= view.localStartOffset()) {
             return Optional.empty();

@@ -8,9 +8,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.segment.BatchTail;
 import io.barnabas.storage.segment.Segment;
 
@@ -74,7 +77,8 @@ final class SegmentChain {
         return nextOffset;
     }
 
-    LogView view(long logStartOffset, long localStartOffset, long highWatermark, long lastStableOffset) {
+    LogView view(
+            long logStartOffset, long localStartOffset, long highWatermark, long lastStableOffset, LogDamage damage) {
         return new LogView(
                 logStartOffset,
                 localStartOffset,
@@ -84,7 +88,8 @@ final class SegmentChain {
                 segments,
                 active().sizeBytes(),
                 tail,
-                tail.count());
+                tail.count(),
+                damage);
     }
 
     /**
@@ -178,6 +183,11 @@ final class SegmentChain {
      * {@link #firstOffset}.
      */
     void truncateTo(long offset, long deleteMs) throws IOException {
+        truncateTo(offset, Optional.empty(), deleteMs);
+    }
+
+    /** @param damage which begins at the offset, so that this cannot be searched for */
+    void truncateTo(long offset, Optional<DamagedRange> damage, long deleteMs) throws IOException {
         int keep = 1;
         while (keep < segments.length && segments[keep].baseOffset() <= offset) {
             keep++;
@@ -190,7 +200,11 @@ final class SegmentChain {
             context.directory().disk().forceDirectory(context.path());
         }
         segments = Arrays.copyOf(segments, keep);
-        active().truncateTo(offset);
+        if (damage.isPresent()) {
+            active().truncateTo(offset, damage.get().position());
+        } else {
+            active().truncateTo(offset);
+        }
         nextOffset = offset;
         restartTail();
     }

@@ -66,6 +66,9 @@ final class Trimming {
             return 0;
         }
         leaveToStore(count, nowMs);
+        if (!log.segmentList.beginChange(0, chain.all().get(count - 1).baseOffset() + 1)) {
+            return 0;
+        }
         // A tiered log that is short of space deletes early, and needs the space now.
         boolean isUrgent =
                 log.tiered.isTiered() && log.context.directory().reserve().isShort();
@@ -77,7 +80,7 @@ final class Trimming {
         var freed = log.context.directory().reserve().freeing(log.tiered.isTiered() ? bytes : 0);
         try {
             var old = chain.removeOldest(count);
-
+            log.damage = log.damage.without(range -> range.segmentOffset() < chain.firstOffset());
             startAt(Math.max(log.localStartOffset, chain.firstOffset()));
             log.publishWithout(old, deleteMs);
             // Last, so that a crash leaves no segment of a tiered log without the producers before it.
@@ -90,6 +93,7 @@ final class Trimming {
         } catch (IOException e) {
             throw log.changeFailed("delete segments of", e);
         } finally {
+            log.segmentList.endChange();
             log.context.deletes().afterwards(deleteMs, freed);
         }
     }

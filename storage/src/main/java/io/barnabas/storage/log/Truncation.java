@@ -33,14 +33,15 @@ final class Truncation {
             try {
                 noteCut(offset);
                 lowerRecoveryPoint(offset);
-                log.chain.truncateTo(offset, nowMs + log.config.fileDeleteDelayMs());
+                long deleteMs = nowMs + log.config.fileDeleteDelayMs();
+                changeSegments(offset, () -> log.chain.truncateTo(offset, log.view.damageAt(offset), deleteMs));
                 long startBefore = log.localStartOffset;
                 log.localStartOffset = Math.min(log.localStartOffset, offset);
                 log.highWatermark = Math.min(log.highWatermark, offset);
                 log.epochs.truncateFromEnd(offset);
                 log.epochs.flush();
                 log.rebuildProducers(offset, nowMs);
-                log.publish();
+                publishCut();
                 checkpointLowerStart(startBefore);
                 announce(offset);
             } catch (IOException e) {
@@ -48,6 +49,23 @@ final class Truncation {
             } finally {
                 log.cutting = false;
             }
+        }
+    }
+
+    /** Makes a cut that keeps nothing from an offset on. One within the active segment leaves the list as it is. */
+    private void changeSegments(long offset, AbandonedRecords.Cut cut) throws IOException {
+        if (log.damage.isEmpty() && offset >= log.chain.active().baseOffset()) {
+            cut.make();
+            return;
+        }
+        try {
+            if (!log.segmentList.beginChange(offset, Long.MAX_VALUE)) {
+                throw new IOException("No file descriptor is left");
+            }
+            cut.make();
+            log.damage = log.damage.below(offset);
+        } finally {
+            log.segmentList.endChange();
         }
     }
 
@@ -73,7 +91,7 @@ final class Truncation {
             try {
                 noteCut(offset);
                 lowerRecoveryPoint(Math.min(offset, log.chain.firstOffset()));
-                log.chain.restartAt(offset, nowMs, nowMs + log.config.fileDeleteDelayMs());
+                changeSegments(0, () -> log.chain.restartAt(offset, nowMs, nowMs + log.config.fileDeleteDelayMs()));
                 log.flusher.restartedAt(offset);
                 long startBefore = log.localStartOffset;
                 log.localStartOffset = offset;
@@ -85,7 +103,7 @@ final class Truncation {
                 log.topicId.ensureWritten();
                 log.topicId.force();
                 log.producers.truncateFullyAndStartAt(offset);
-                log.publish();
+                publishCut();
                 checkpointLowerStart(startBefore);
                 log.partlyTruncated = false;
                 // The copy that follows this log must remove the old records too, even those below this offset.
@@ -141,7 +159,7 @@ final class Truncation {
                 // An epoch that begins at the log end stays: it may be the one in which this broker leads now.
                 log.epochs.truncateFromEnd(end + 1);
                 log.rebuildProducers(end, nowMs);
-                log.publish();
+                publishCut();
                 announce(end);
             } finally {
                 log.cutting = false;
@@ -166,6 +184,12 @@ final class Truncation {
         } catch (IOException e) {
             throw log.context.directory().failUnlessOutOfDescriptors("Cannot truncate " + log.partition(), e);
         }
+    }
+
+    /** Counts the cut again, because a reader may have taken the first count together with the old view. */
+    private void publishCut() {
+        log.publish();
+        log.truncations++;
     }
 
     private void noteCut(long offset) {

@@ -1,8 +1,11 @@
 package io.barnabas.storage.producer;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.Disk;
@@ -19,11 +22,19 @@ public final class TransactionIndex {
 
     private final LeasedFile file;
     private final long startOffset;
-    private volatile int entries;
+    private volatile Content content;
+    /** Of all entries; null while there are none, or they have not been read. */
+    private CRC32C checksum;
     /** Whether the name of the file is known to survive a power loss. */
     private volatile boolean directoryForced;
 
     private long lastOffset = -1;
+
+    /** @param checksum {@link #UNREAD} until {@link #isSane} has read an existing file */
+    public record Content(int entries, long checksum) {
+        private static final long UNREAD = -1;
+        private static final Content NONE = new Content(0, 0);
+    }
 
     /**
      * @param startOffset base offset of the segment
@@ -32,7 +43,8 @@ public final class TransactionIndex {
     public TransactionIndex(LeasedFile file, long startOffset, long fileSizeBytes) {
         this.file = file;
         this.startOffset = startOffset;
-        this.entries = Math.toIntExact(fileSizeBytes / ENTRY_SIZE_BYTES);
+        int entries = Math.toIntExact(fileSizeBytes / ENTRY_SIZE_BYTES);
+        this.content = entries == 0 ? Content.NONE : new Content(entries, Content.UNREAD);
     }
 
     public LeasedFile file() {
@@ -40,7 +52,17 @@ public final class TransactionIndex {
     }
 
     public boolean isEmpty() {
-        return entries == 0;
+        return content.entries == 0;
+    }
+
+    public Content content() {
+        return content;
+    }
+
+    private void take(ByteBuffer allEntries) {
+        checksum = new CRC32C();
+        checksum.update(allEntries.duplicate());
+        content = new Content(allEntries.remaining() / ENTRY_SIZE_BYTES, checksum.getValue());
     }
 
     /** Adds an aborted transaction. Throws IllegalArgumentException if its marker is not above the last one. */
@@ -56,7 +78,10 @@ public final class TransactionIndex {
                 .putLong(transaction.lastOffset())
                 .putLong(transaction.lastStableOffset())
                 .flip();
-        long position = (long) entries * ENTRY_SIZE_BYTES;
+        if (checksum == null) {
+            take(read());
+        }
+        long position = (long) content.entries * ENTRY_SIZE_BYTES;
         var channel = file.acquireOrCreate();
         try {
             while (bytes.hasRemaining()) {
@@ -66,7 +91,8 @@ public final class TransactionIndex {
             file.release();
         }
         lastOffset = transaction.lastOffset();
-        entries++;
+        checksum.update(bytes.rewind());
+        content = new Content(content.entries + 1, checksum.getValue());
     }
 
     /**
@@ -90,6 +116,15 @@ public final class TransactionIndex {
         return false;
     }
 
+    /** All entries, in the order of their markers. */
+    public List<AbortedTransaction> all() throws IOException {
+        var all = new ArrayList<AbortedTransaction>();
+        for (var bytes = read(); bytes.hasRemaining(); ) {
+            all.add(next(bytes));
+        }
+        return all;
+    }
+
     /** Drops the transactions whose markers are at or above an offset. */
     public void truncateTo(long offset) throws IOException {
         var bytes = read();
@@ -97,6 +132,7 @@ public final class TransactionIndex {
         for (int kept = 0; bytes.hasRemaining(); kept++) {
             var transaction = next(bytes);
             if (transaction.lastOffset() >= offset) {
+                take(bytes.slice(0, kept * ENTRY_SIZE_BYTES));
                 truncateToEntries(kept);
                 break;
             }
@@ -106,7 +142,6 @@ public final class TransactionIndex {
     }
 
     private void truncateToEntries(int kept) throws IOException {
-        entries = kept;
         var channel = file.acquire();
         try {
             channel.truncate((long) kept * ENTRY_SIZE_BYTES);
@@ -119,7 +154,7 @@ public final class TransactionIndex {
 
     /** Makes the entries durable. */
     public void force() throws IOException {
-        if (entries > 0) {
+        if (!isEmpty()) {
             var channel = file.acquire();
             try {
                 Disk.force(channel);
@@ -142,6 +177,9 @@ public final class TransactionIndex {
      */
     public boolean isSane(long endOffset) throws IOException {
         var bytes = read();
+        if (bytes.hasRemaining()) {
+            take(bytes);
+        }
         long previous = startOffset - 1;
         while (bytes.hasRemaining()) {
             if (bytes.getShort(bytes.position()) != VERSION) {
@@ -162,8 +200,10 @@ public final class TransactionIndex {
         return true;
     }
 
+    /** @throws CorruptRecordsException if the file is not what was written to it */
     private ByteBuffer read() throws IOException {
-        int count = entries;
+        var expected = content;
+        int count = expected.entries;
         var bytes = ByteBuffer.allocate(count * ENTRY_SIZE_BYTES);
         if (count == 0) {
             return bytes;
@@ -172,13 +212,18 @@ public final class TransactionIndex {
         try {
             while (bytes.hasRemaining()) {
                 if (channel.read(bytes, bytes.position()) < 0) {
-                    throw new IOException(file + " ends before entry " + count);
+                    throw new EOFException(file + " ends before entry " + count);
                 }
             }
         } finally {
             file.release();
         }
-        return bytes.flip();
+        var found = new CRC32C();
+        found.update(bytes.flip());
+        if (expected.checksum != Content.UNREAD && found.getValue() != expected.checksum) {
+            throw new CorruptRecordsException(file + " does not match its checksum");
+        }
+        return bytes.rewind();
     }
 
     /**

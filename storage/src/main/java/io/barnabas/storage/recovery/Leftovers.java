@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.SegmentNames;
@@ -21,9 +22,7 @@ final class Leftovers {
     /** Returns the names that the directory has afterwards. */
     static List<String> clear(Disk disk, Path directory, List<String> names) throws IOException {
         for (var name : names) {
-            if (name.endsWith(SegmentNames.DELETED)
-                    || name.endsWith(SegmentNames.CLEANED)
-                    || name.endsWith(SegmentNames.SWAP)) {
+            if (isDeleted(name) || name.endsWith(SegmentNames.CLEANED) || name.endsWith(SegmentNames.SWAP)) {
                 remove(disk, directory, names);
                 return disk.list(directory);
             }
@@ -31,12 +30,16 @@ final class Leftovers {
         return names;
     }
 
+    private static boolean isDeleted(String name) {
+        return name.endsWith(SegmentNames.DELETED) && !name.equals(SegmentList.SEAL);
+    }
+
     private static void remove(Disk disk, Path directory, List<String> names) throws IOException {
         long firstCleaned = Long.MAX_VALUE;
         var swaps = new ArrayList<String>();
         for (var name : names) {
             var offset = SegmentNames.leadingOffset(name);
-            if (name.endsWith(SegmentNames.DELETED)) {
+            if (isDeleted(name)) {
                 disk.delete(directory.resolve(name));
             } else if (name.endsWith(SegmentNames.CLEANED) && offset.isPresent()) {
                 firstCleaned = Math.min(firstCleaned, offset.getAsLong());

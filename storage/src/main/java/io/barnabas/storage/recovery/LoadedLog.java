@@ -2,6 +2,8 @@ package io.barnabas.storage.recovery;
 
 import java.util.List;
 
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.segment.Segment;
@@ -11,6 +13,7 @@ import io.barnabas.storage.segment.Segment;
  *
  * @param segments oldest first, at least one; the last is the active one
  * @param recoveryPoint offset below which everything is on stable storage
+ * @param listed the content of its list of segments; null if that must be written in any case
  */
 public record LoadedLog(
         List<Segment> segments,
@@ -18,4 +21,6 @@ public record LoadedLog(
         long nextOffset,
         long recoveryPoint,
         LeaderEpochs epochs,
-        ProducerLedger producers) {}
+        ProducerLedger producers,
+        LogDamage damage,
+        SegmentList listed) {}

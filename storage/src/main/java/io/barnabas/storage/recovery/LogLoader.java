@@ -43,6 +43,7 @@ public final class LogLoader {
     private final LongConsumer scannedBytes;
     private final List<Segment> segments = new ArrayList<>();
 
+    private ExpectedSegments expected;
     /** Null if the active segment must be read. */
     private LogSummary summary;
     /** The end of the last segment, if that was opened without a recovery; otherwise −1. */
@@ -91,6 +92,8 @@ public final class LogLoader {
         if (names.contains(TieredFile.NAME)) {
             producers.foundTieredFile();
         }
+        expected = new ExpectedSegments(logDirectory, directory, names, cleanShutdown);
+        expected.standInForMissing(names, logStartCheckpoint);
         boolean epochsKnown = epochs.size() > 0;
         loadSegments(names, epochs, producers);
         if (!epochsKnown && rebuilt.size() + reindexed.size() < segments.size()) {
@@ -140,6 +143,9 @@ public final class LogLoader {
         if (!producers.continuesStore()) {
             epochs.truncateFromStart(logStart);
         }
+        var damage = expected.damage(segments, nextOffset);
+        // The repair fills these indexes, when it has all markers.
+        reindexed.removeIf(base -> !damage.inSegment(base).isEmpty());
         ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
         if (summary != null && !summary.hasProducers()) {
             producers.loadEmpty(logStart, nextOffset, nowMs);
@@ -152,7 +158,8 @@ public final class LogLoader {
             segments.forEach(Segment::discard);
         }
         long trustedUpTo = cleanShutdown ? nextOffset : Math.min(recoveryPoint, nextOffset);
-        return new LoadedLog(List.copyOf(segments), logStart, nextOffset, trustedUpTo, epochs, producers);
+        return new LoadedLog(
+                List.copyOf(segments), logStart, nextOffset, trustedUpTo, epochs, producers, damage, expected.stored());
     }
 
     private long nextOffset() throws IOException {
@@ -186,12 +193,16 @@ public final class LogLoader {
                 summary.timeEntries(),
                 transactions * TransactionIndex.ENTRY_SIZE_BYTES,
                 nowMs);
-        if (!segment.transactionIndex().isSane(Long.MAX_VALUE)) {
+        if (!hasSoundAborts(segment, Long.MAX_VALUE)) {
             segment.discard();
             return null;
         }
         segment.closedWith(summary.maxTimestamp());
         return segment;
+    }
+
+    private boolean hasSoundAborts(Segment segment, long nextBase) throws IOException {
+        return segment.transactionIndex().isSane(nextBase) && expected.mayHaveAllAborts(segment);
     }
 
     private Segment last() {
@@ -225,7 +236,9 @@ public final class LogLoader {
                 segments.add(summarized);
                 continue;
             }
-            boolean trusted = cleanShutdown || i + 1 < bases.size() && bases.get(i + 1) <= recoveryPoint;
+            boolean isClosed = i + 1 < bases.size();
+            boolean trusted =
+                    cleanShutdown || (isClosed && (bases.get(i + 1) <= recoveryPoint || expected.wasComplete(base)));
             long nextBase = i + 1 < bases.size() ? bases.get(i + 1) : Long.MAX_VALUE;
             var segment = trusted ? openTrusted(base, nextBase, names, false) : null;
             if (segment != null && segments.stream().allMatch(older -> older.sizeBytes() == 0)) {
@@ -236,9 +249,13 @@ public final class LogLoader {
                 segment = null;
                 trusted = false;
             }
+            if (isClosed && trusted) {
+                segments.add(checked(segment, base, nextBase, recovery, names));
+                continue;
+            }
             if (segment == null) {
                 logDirectory.beginWriting();
-                var recovered = recovery.recover(base, nowMs);
+                var recovered = recovery.recover(base, true, nowMs);
                 segment = recovered.segment();
                 (trusted ? reindexed : rebuilt).add(base);
                 if (recovered.cutBytes() > 0) {
@@ -262,6 +279,25 @@ public final class LogLoader {
             // After a crash, a deleted segment must not reappear beside newer records.
             files.disk().forceDirectory(directory);
         }
+    }
+
+    /**
+     * Completes a closed segment that was on stable storage. What it lacks is damage, so the log goes on behind it.
+     *
+     * @param opened null if it needs new indexes
+     */
+    private Segment checked(Segment opened, long base, long nextBase, SegmentRecovery recovery, TreeSet<String> names)
+            throws IOException {
+        if (opened != null) {
+            expected.check(opened, nextBase, false, false, names);
+            return opened;
+        }
+        logDirectory.beginWriting();
+        var recovered = recovery.recover(base, false, nowMs);
+        reindexed.add(base);
+        recovered.segment().seal();
+        expected.check(recovered.segment(), nextBase, true, recovered.cutBytes() > 0, names);
+        return recovered.segment();
     }
 
     /**
@@ -330,7 +366,7 @@ public final class LogLoader {
                 segment.rereadMaxTimestamp();
                 segment.seal();
             }
-            if (segment.transactionIndex().isSane(nextBase) && (!isLast || segment.hasFittingIndexes())) {
+            if (hasSoundAborts(segment, nextBase) && (!isLast || segment.hasFittingIndexes())) {
                 return segment;
             }
             segment.discard();

@@ -78,6 +78,25 @@ public final class ProducerRebuild {
     }
 
     /**
+     * Fills the empty transaction index of a segment. Any thread.
+     *
+     * @param earlier the producers at an offset up to the start of that segment
+     * @param before the segments before it
+     */
+    public static void fillIndex(ProducerLedger earlier, List<Segment> before, Segment segment) throws IOException {
+        long from = earlier.endOffset();
+        for (int i = 0; i < before.size(); i++) {
+            long nextBase = (i + 1 < before.size() ? before.get(i + 1) : segment).baseOffset();
+            if (nextBase > from && before.get(i).sizeBytes() > 0) {
+                replay(earlier, before.get(i), from, Long.MAX_VALUE, false);
+            }
+        }
+        if (segment.sizeBytes() > 0) {
+            replay(earlier, segment, from, Long.MAX_VALUE, true);
+        }
+    }
+
+    /**
      * Makes the snapshot at the base offset of a segment durable, and first writes it if a crash has lost or damaged it.
      * This does not change the ledger.
      */

@@ -37,7 +37,7 @@ final class SegmentRecovery {
     /**
      * A recovered segment.
      *
-     * @param cutBytes number of bytes cut off its end
+     * @param cutBytes number of bytes from the first bad one on
      * @param nextOffset offset after its last batch
      * @param lastCutOffset last offset of the records that were cut off; −1 if it is unknown
      */
@@ -53,7 +53,8 @@ final class SegmentRecovery {
         this.scannedBytes = scannedBytes;
     }
 
-    Recovered recover(long baseOffset, long nowMs) throws IOException {
+    /** @param mayCut false if no crash explains bad bytes. They then stay, because whole batches may follow them */
+    Recovered recover(long baseOffset, boolean mayCut, long nowMs) throws IOException {
         for (var suffix : new String[] {SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.TXN_INDEX}) {
             files.disk().delete(directory.resolve(SegmentNames.name(baseOffset, suffix)));
         }
@@ -93,12 +94,14 @@ final class SegmentRecovery {
             long cut = fileSize - scan.position();
             if (cut > 0) {
                 OldFormat.refuse(channel, segment.log().path(), scan.position(), fileSize);
+            }
+            if (cut > 0 && mayCut) {
                 lastCut = lastOffset(segment.log(), scan.position(), fileSize, expected);
                 channel.truncate(scan.position());
                 // The removed bytes may contain whole batches. After a crash they must not reappear behind new ones.
                 channel.force(true);
             }
-            segment.recovered(scan.position());
+            segment.recovered(mayCut ? scan.position() : (int) Math.min(fileSize, Integer.MAX_VALUE));
             return new Recovered(segment, cut, expected, lastCut);
         } finally {
             segment.log().release();

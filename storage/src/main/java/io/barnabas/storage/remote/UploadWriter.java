@@ -19,6 +19,7 @@ import io.barnabas.protocol.tier.UploadIndexData.AbortedEntry;
 import io.barnabas.protocol.tier.UploadIndexData.EpochEntry;
 import io.barnabas.protocol.tier.UploadIndexData.PartEntry;
 import io.barnabas.protocol.wire.Chunk;
+import io.barnabas.storage.damage.DamagedRangeException;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
@@ -106,6 +107,9 @@ public final class UploadWriter {
                 range.source().release();
             }
         } catch (CorruptRecordsException e) {
+            if (!(e instanceof DamagedRangeException)) {
+                log.suspect(nextOffset);
+            }
             throw new IOException("The log is damaged after offset " + nextOffset + ": " + e.getMessage(), e);
         }
     }

@@ -7,8 +7,6 @@ import java.nio.file.NoSuchFileException;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.index.TimeIndex;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@code .log} file of a segment, which holds the batches one after the other. The owner of the log appends to it
@@ -16,13 +14,10 @@ import org.slf4j.LoggerFactory;
  * search starts.
  */
 final class BatchFile {
-    private static final Logger LOG = LoggerFactory.getLogger(BatchFile.class);
-
     private final LeasedFile file;
     private final long baseOffset;
 
     private volatile int sizeBytes;
-    private volatile boolean damageTold;
 
     BatchFile(LeasedFile file, long baseOffset, int sizeBytes) {
         this.file = file;
@@ -166,23 +161,8 @@ final class BatchFile {
     /** See {@link Segment#checkEnd}. */
     void checkEnd(BatchHeaders headers, long nextOffset) throws IOException {
         if (headers.isCutShort()) {
-            warnOfDamage(headers.endPosition(), Math.max(nextOffset, baseOffset));
-            if (headers.isNoBatch()) {
-                throw new CorruptRecordsException(
-                        "No batch begins at position " + headers.endPosition() + " of " + this);
-            }
-        }
-    }
-
-    private void warnOfDamage(int position, long offset) {
-        if (!damageTold) {
-            damageTold = true;
-            LOG.warn(
-                    "{} is damaged at position {}: its records from offset {} cannot be read. Inspect it with "
-                            + "kafka-dump-log --deep-iteration",
-                    file.path(),
-                    position,
-                    offset);
+            throw new CorruptRecordsException("No batch begins at position " + headers.endPosition() + " of " + this
+                    + ", where offset " + Math.max(nextOffset, baseOffset) + " should be");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.barnabas.storage.segment;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -88,20 +89,6 @@ public final class BatchHeaders implements AutoCloseable {
         return nextPosition < limit;
     }
 
-    /**
-     * Whether the next bytes cannot be a batch, because they state a size that is too small. Precondition: {@link
-     * #next} returned false.
-     */
-    boolean isNoBatch() throws IOException {
-        if (limit - nextPosition < LOG_OVERHEAD_BYTES) {
-            return false;
-        }
-        position = nextPosition;
-        at = 0;
-        load(HEADER_SIZE_BYTES);
-        return sizeBytes() < HEADER_SIZE_BYTES;
-    }
-
     private void load(int bytes) throws IOException {
         if (block.capacity() < bytes) {
             block = ByteBuffer.allocate(bytes);
@@ -110,7 +97,7 @@ public final class BatchHeaders implements AutoCloseable {
         blockPosition = position;
         while (block.hasRemaining()) {
             if (channel.read(block, (long) position + block.position()) < 0) {
-                throw new IOException("Segment file ends at " + (position + block.position()) + ", expected " + limit);
+                throw new EOFException("Segment file ends at " + (position + block.position()) + ", expected " + limit);
             }
         }
     }

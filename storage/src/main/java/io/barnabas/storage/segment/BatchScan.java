@@ -1,5 +1,6 @@
 package io.barnabas.storage.segment;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -106,7 +107,7 @@ public final class BatchScan {
         buffer.limit((int) Math.min(buffer.capacity(), fileSize - position));
         while (buffer.hasRemaining()) {
             if (channel.read(buffer, bufferPosition + buffer.position()) < 0) {
-                throw new IOException(
+                throw new EOFException(
                         "File ends at " + (bufferPosition + buffer.position()) + ", expected " + fileSize);
             }
         }

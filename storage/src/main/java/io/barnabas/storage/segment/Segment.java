@@ -263,8 +263,8 @@ public final class Segment {
         if (!misfitTold) {
             misfitTold = true;
             LOG.warn(
-                    "The index {} does not match its segment. Reads work without it, but slowly. To have it rebuilt, stop the broker and"
-                            + " delete the file",
+                    "The index {} does not match its segment. Reads work without it, but slowly, until the scan"
+                            + " of the logs or `barnabas damage check` has it rebuilt",
                     index.path());
         }
     }
@@ -370,6 +370,8 @@ public final class Segment {
      * owner may call this.
      */
     public void seal() throws IOException {
+        // While batches were staged, a reader may have seen their entries before them.
+        misfitTold = false;
         asLoaded = false;
         var max = maxTimestamp();
         if (max.timestampMs() >= 0) {
@@ -444,8 +446,7 @@ public final class Segment {
      * <p>The search uses only base offsets where possible, so that a damaged header hides only its own batch. Behind
      * bytes that are not a batch, the rest of the segment cannot be found.
      *
-     * @throws CorruptRecordsException if the batch may be hidden behind bytes that do not begin a batch. A stated
-     *     length beyond the end of the segment only causes a warning in the broker's log, as in Kafka
+     * @throws CorruptRecordsException if the batch may be hidden behind bytes that do not begin a batch
      */
     public BatchTail.Place find(long offset, int limit) throws IOException {
         return limit == 0 ? null : batches.find(offset, startOfWalk(offset, limit), limit);
@@ -468,8 +469,7 @@ public final class Segment {
      * Thread-safe.
      *
      * @param nextOffset the offset after the last batch that was found
-     * @throws CorruptRecordsException if the bytes that are left do not begin a batch. A stated length beyond the end
-     *     of the segment only causes a warning in the broker's log, as in Kafka
+     * @throws CorruptRecordsException if the bytes that are left do not begin a batch
      */
     public void checkEnd(BatchHeaders headers, long nextOffset) throws IOException {
         batches.checkEnd(headers, nextOffset);
@@ -485,12 +485,13 @@ public final class Segment {
      * log's owner may call this.
      */
     public int truncateTo(long offset) throws IOException {
-        asLoaded = false;
         var place = find(offset, sizeBytes());
-        // The next records must not follow a batch that was cut.
-        int keep = place == null
-                ? batches.endOfWholeBatches(startOfWalk(offset, sizeBytes()), sizeBytes())
-                : place.position();
+        return truncateTo(offset, place == null ? sizeBytes() : place.position());
+    }
+
+    /** Like the other method, for a caller that knows how many bytes have the batches before the offset. */
+    public int truncateTo(long offset, int keep) throws IOException {
+        asLoaded = false;
         int cut = sizeBytes() - keep;
         offsetIndex.truncateTo(offset);
         timeIndex.truncateTo(offset);

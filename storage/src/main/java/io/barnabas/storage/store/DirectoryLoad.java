@@ -108,9 +108,13 @@ final class DirectoryLoad {
         return copies;
     }
 
-    private long recordedEpoch() {
+    /** Returns the epoch of the broker. */
+    private long readMarker() {
         try {
-            return CleanShutdown.brokerEpoch(directory.disk(), directory.path()).orElse(CleanShutdown.UNKNOWN_EPOCH);
+            var disk = directory.disk();
+            directory.hadListsAtShutdown(disk.exists(directory.path().resolve(CleanShutdown.FILE))
+                    && CleanShutdown.hadLists(disk, directory.path()));
+            return CleanShutdown.brokerEpoch(disk, directory.path()).orElse(CleanShutdown.UNKNOWN_EPOCH);
         } catch (IOException e) {
             LOG.debug("The clean shutdown marker of {} cannot be read", directory, e);
             return CleanShutdown.UNKNOWN_EPOCH;
@@ -124,7 +128,7 @@ final class DirectoryLoad {
                     .filter(each -> !each.isCopy())
                     .map(Found::partition)
                     .toList();
-            brokerEpoch = recordedEpoch();
+            brokerEpoch = readMarker();
             boolean marked = directory.disk().exists(directory.path().resolve(CleanShutdown.FILE));
             if (!found.isEmpty()) {
                 LOG.atLevel(marked ? Level.DEBUG : Level.INFO)

@@ -520,6 +520,7 @@ public final class LogStore implements AutoCloseable {
             } else {
                 log.flushRolled(nowMs);
             }
+            log.listSegments();
         } catch (StorageException e) {
             LOG.debug("{} is not flushed: its directory is offline, or there is no space", log, e);
         } finally {

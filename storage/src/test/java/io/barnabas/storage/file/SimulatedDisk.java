@@ -2,6 +2,8 @@ package io.barnabas.storage.file;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
@@ -28,6 +30,8 @@ import io.barnabas.storage.checkpoint.CleanShutdown;
 public final class SimulatedDisk implements Disk {
     private static final String SIMULATED = "Simulated failure: ";
     private static final String CRASHED = "The machine has crashed";
+
+    private static final Path ONLY_FILE = Path.of("/file");
 
     private sealed interface Node {}
 
@@ -123,6 +127,54 @@ public final class SimulatedDisk implements Disk {
     /** Calls back before each operation, with the names of {@link #failWhen}. If it ends the process, that fails. */
     public void beforeEachOperation(BiConsumer<String, Path> operationAndPath) {
         watcher = operationAndPath;
+    }
+
+    /** Changes bytes of a file on the medium, behind the back of the process. */
+    public void overwrite(Path file, int position, byte[] bytes) {
+        tamper(file, channel -> channel.write(ByteBuffer.wrap(bytes), position));
+    }
+
+    /** Cuts a file on the medium, behind the back of the process. */
+    public void cut(Path file, int sizeBytes) {
+        tamper(file, channel -> channel.truncate(sizeBytes));
+    }
+
+    /** Deletes a file for good, behind the back of the process. */
+    public synchronized void lose(Path file) {
+        var directory = (DirectoryNode) node(file.getParent());
+        directory.change(file.getFileName().toString(), null, null);
+        directory.force();
+    }
+
+    /** What a file has, also while the disk fails; empty if there is no such file. */
+    public synchronized Optional<byte[]> content(Path file) {
+        try {
+            return node(file) instanceof FileNode found
+                    ? Optional.of(onlyWith(found).readAll(ONLY_FILE))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private interface Tampering {
+        void apply(FileChannel channel) throws IOException;
+    }
+
+    private synchronized void tamper(Path file, Tampering change) {
+        try (var channel = onlyWith((FileNode) node(file)).open(ONLY_FILE)) {
+            change.apply(channel);
+            channel.force(true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A disk that shares one file with this one, but none of its faults. */
+    private static SimulatedDisk onlyWith(FileNode file) {
+        var directory = new DirectoryNode();
+        directory.entries.put(ONLY_FILE.getFileName().toString(), file);
+        return new SimulatedDisk(directory);
     }
 
     /** Simulates a power loss. Returns the disk as the next start finds it; this object can no longer be used. */

@@ -30,8 +30,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 /**
  * Flips one bit in the middle of an old segment, where no start finds the damage. For each byte of the batch, a fetch
  * from our log must return what Apache Kafka's log returns: the same bytes, whose checksum the client checks, or the
- * same error. There is one difference: Kafka may return a batch for its first record but not for the later ones. We
- * return it for all of them.
+ * same error. There are two differences. Kafka may return a batch for its first record but not for the later ones, and we
+ * return it for all of them. Where a wrong offset or length makes Kafka skip records, we return an error.
  */
 class DamageAgreementTest {
     private static final long NOW = 1_000_000;
@@ -122,26 +122,31 @@ class DamageAgreementTest {
      * batch for both records.
      */
     private static boolean isKnown(int at, int offset, List<String> theirs, List<String> ours) {
-        return offset % RECORDS_A_BATCH == 1
-                && (at == MAGIC_AT || theirs.get(offset).equals(Errors.CORRUPT_MESSAGE.name()))
-                && ours.get(offset).equals(theirs.get(offset - 1));
+        return isRefusedInsteadOfSkipped(at, offset, ours)
+                || offset % RECORDS_A_BATCH == 1
+                        && (at == MAGIC_AT || theirs.get(offset).equals(Errors.CORRUPT_MESSAGE.name()))
+                        && ours.get(offset).equals(theirs.get(offset - 1));
+    }
+
+    /** From the damaged batch to the end of its segment. */
+    private static boolean isRefusedInsteadOfSkipped(int at, int offset, List<String> ours) {
+        return at < LENGTH_AT + Integer.BYTES
+                && offset / RECORDS_A_BATCH > BATCHES_A_SEGMENT
+                && offset < AFTER_THE_SEGMENT
+                && ours.get(offset).equals(ErrorCode.CORRUPT_MESSAGE.name());
     }
 
     /**
      * Whether a difference is expected in a lookup by timestamp. If a batch states too large a length, Kafka finds
-     * nothing, while we continue with the next segment, as a fetch does. If a record is damaged, we always report a
+     * nothing, while we report an error, as a fetch does. If a record is damaged, we always report a
      * corrupt batch. Kafka may return the records before the damage.
      */
     private static boolean isKnownOfLookups(int at, int question, List<String> theirs, List<String> ours) {
-        boolean isPassedOver = at >= LENGTH_AT
-                && at < LENGTH_AT + 4
-                && theirs.get(question).equals("none")
-                && ours.get(question).startsWith(AFTER_THE_SEGMENT + " of ");
         boolean isInTheBatch = question / RECORDS_A_BATCH == BATCHES_A_SEGMENT + 1;
         boolean isStricter = isInTheBatch && ours.get(question).equals(ErrorCode.CORRUPT_MESSAGE.name());
         boolean isMilder = ours.get(question).startsWith(question + " of ")
                 && (at == MAGIC_AT || isInTheBatch && theirs.get(question).equals(Errors.INVALID_RECORD.name()));
-        return isPassedOver || isStricter || isMilder;
+        return isRefusedInsteadOfSkipped(at, question, ours) || isStricter || isMilder;
     }
 
     private Path damaged(Path original, String name, int at, int flip) throws IOException {

@@ -6,11 +6,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FullLogDirsRequest;
+import io.barnabas.protocol.message.FullLogDirsRequest.DamagedReplica;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.Reserve;
 import io.barnabas.storage.store.LogStore;
@@ -18,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller which log directories of this broker have full disks, so that brokers with space lead their
- * partitions. It does so when that changes, and again and again while a disk is full, because a new controller does not
+ * Tells the controller which log directories of this broker have full disks, and which replicas stay damaged, so
+ * that other brokers lead their partitions. It does so when that changes, and again and again while it lasts, because a new controller does not
  * know it. There is one request at a time, so that the newest report arrives last. Any thread; the object guards its
  * state.
  */
@@ -29,6 +32,7 @@ public final class FullDisks {
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final LogStore logs;
+    private final Supplier<List<TopicIdPartition>> damaged;
     private final ControllerChannel controller;
     private final Timer timer;
     private final long periodMs;
@@ -47,6 +51,7 @@ public final class FullDisks {
             int brokerId,
             LongSupplier brokerEpoch,
             LogStore logs,
+            Supplier<List<TopicIdPartition>> damaged,
             ControllerChannel controller,
             Timer timer,
             long periodMs,
@@ -54,6 +59,7 @@ public final class FullDisks {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.logs = logs;
+        this.damaged = damaged;
         this.controller = controller;
         this.timer = timer;
         this.periodMs = periodMs;
@@ -73,7 +79,7 @@ public final class FullDisks {
                 .anyMatch(directory -> directory.reserve().refusesClients());
     }
 
-    private void reportSoon() {
+    public void reportSoon() {
         try {
             background.execute(this::report);
         } catch (RejectedExecutionException e) {
@@ -81,7 +87,12 @@ public final class FullDisks {
         }
     }
 
-    private synchronized void report() {
+    private void report() {
+        // Without this object's lock, because the repairs call it with theirs.
+        report(damaged.get());
+    }
+
+    private synchronized void report(List<TopicIdPartition> damagedReplicas) {
         if (next != null) {
             next.cancel();
             next = null;
@@ -91,12 +102,15 @@ public final class FullDisks {
             return;
         }
         asking = true;
-        boolean again = isAnyFull();
+        boolean again = isAnyFull() || !damagedReplicas.isEmpty();
         var request = new FullLogDirsRequest()
                 .brokerId(brokerId)
                 .brokerEpoch(brokerEpoch.getAsLong())
                 .almostFullLogDirs(ids(reserve -> reserve.refusesClients() && !reserve.refusesAll()))
-                .fullLogDirs(ids(Reserve::refusesAll));
+                .fullLogDirs(ids(Reserve::refusesAll))
+                .damagedReplicas(damagedReplicas.stream()
+                        .map(id -> new DamagedReplica().topicId(id.topicId()).partitionIndex(id.partition()))
+                        .toList());
         controller.ask(request).whenComplete((answer, failure) -> reported(again, failure));
     }
 

@@ -22,6 +22,7 @@ import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.protocol.message.NodeReportRequest.OffsetTimeQuery;
 import io.barnabas.protocol.message.NodeReportResponse;
+import io.barnabas.protocol.message.NodeReportResponse.DamageReport;
 import io.barnabas.protocol.message.NodeReportResponse.OffsetTimes;
 import io.barnabas.protocol.message.NodeReportResponse.StalledLog;
 import io.barnabas.storage.runtime.StateBudget;
@@ -54,8 +55,12 @@ public record DoctorReports(
                 .filter(topic -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
         var stalled = context.<List<StalledLog>>snapshotOf("stalled", health::stalledLogs).stream()
                 .filter(log -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, log.topicName()));
+        var damage = context.<List<DamageReport>>snapshotOf("damage", health::damage).stream()
+                .filter(each -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topicName()));
         return new NodeReportResponse()
-                .health(health.topicsWithoutBackup(leftOut.toList()).stalledLogs(stalled.toList()));
+                .health(health.topicsWithoutBackup(leftOut.toList())
+                        .stalledLogs(stalled.toList())
+                        .damage(damage.toList()));
     }
 
     CompletionStage<NodeReportResponse> offsetTimes(RequestContext context, List<OffsetTimeQuery> queries) {

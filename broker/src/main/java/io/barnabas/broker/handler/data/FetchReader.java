@@ -175,7 +175,7 @@ final class FetchReader {
             return failed(target, partition, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (CorruptRecordsException e) {
             LOG.debug("Offset {} of {} cannot be read", target.offset(), partition, e);
-            return failed(target, partition, ErrorCode.CORRUPT_MESSAGE);
+            return failed(target, partition, PartitionReads.errorForDamage(partition));
         } catch (RuntimeException | Error e) {
             LOG.error("Reading {} from offset {} failed", partition, target.offset(), e);
             return failed(target, partition, ErrorCode.UNKNOWN_SERVER_ERROR);

@@ -213,7 +213,7 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
             Partition partition, ListOffsetsPartition asked, Throwable cause) {
         LOG.debug("The offset of {} for timestamp {} cannot be found", partition, asked.timestamp(), cause);
         if (cause instanceof CorruptRecordsException) {
-            return failed(asked, ErrorCode.CORRUPT_MESSAGE);
+            return failed(asked, PartitionReads.errorForDamage(partition));
         }
         return failed(
                 asked, cause instanceof TimeoutException ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.KAFKA_STORAGE_ERROR);

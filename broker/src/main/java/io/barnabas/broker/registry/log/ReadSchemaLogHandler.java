@@ -104,7 +104,8 @@ public final class ReadSchemaLogHandler extends AbstractHandler<ReadSchemaLogReq
         } catch (IOException e) {
             return refusal(ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (CorruptRecordsException e) {
-            return refusal(ErrorCode.CORRUPT_MESSAGE);
+            partition.log().suspect(from);
+            return refusal(PartitionReads.errorForDamage(partition));
         }
     }
 

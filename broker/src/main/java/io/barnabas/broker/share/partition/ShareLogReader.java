@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.PartitionReads;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.log.LogView;
@@ -43,7 +44,8 @@ final class ShareLogReader {
             }
             var batches = piece.batches(window.offsetAfterFree(demand.maxRecords()));
             if (batches.isEmpty()) {
-                return DeliveredRecords.failed(ErrorCode.CORRUPT_MESSAGE);
+                partition.log().suspect(offset);
+                return DeliveredRecords.failed(PartitionReads.errorForDamage(partition));
             }
             acquired = RecordAcquisition.of(window, batches, demand, rules, nowMs);
             if (acquired.isEmpty()) {
@@ -56,7 +58,7 @@ final class ShareLogReader {
         } catch (IOException | CorruptRecordsException e) {
             LOG.debug("Offset {} of {} cannot be read", offset, partition, e);
             window.unlock(demand.memberId(), acquired);
-            return DeliveredRecords.failed(errorOf(e));
+            return DeliveredRecords.failed(errorOf(partition, e));
         }
     }
 
@@ -111,9 +113,9 @@ final class ShareLogReader {
         return upTo;
     }
 
-    static ErrorCode errorOf(Exception failure) {
+    static ErrorCode errorOf(Partition partition, Exception failure) {
         if (failure instanceof CorruptRecordsException) {
-            return ErrorCode.CORRUPT_MESSAGE;
+            return PartitionReads.errorForDamage(partition);
         }
         return failure instanceof IOException ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.UNKNOWN_SERVER_ERROR;
     }

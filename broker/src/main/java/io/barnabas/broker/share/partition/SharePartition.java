@@ -447,7 +447,7 @@ public final class SharePartition {
             next = claim -> serve(claim, offset, upTo);
         } catch (IOException | RuntimeException e) {
             LOG.debug("Offset {} of {} cannot be read", offset, partition, e);
-            next = claim -> claim.deliver(DeliveredRecords.failed(ShareLogReader.errorOf(e)));
+            next = claim -> claim.deliver(DeliveredRecords.failed(ShareLogReader.errorOf(partition, e)));
         }
         var step = next;
         partition.worker().execute(() -> {

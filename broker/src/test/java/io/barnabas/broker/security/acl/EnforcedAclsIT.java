@@ -70,6 +70,7 @@ import io.barnabas.protocol.message.ForwardToControllerRequest;
 import io.barnabas.protocol.message.ForwardToControllerResponse;
 import io.barnabas.protocol.message.FullLogDirsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
+import io.barnabas.protocol.message.LogDamageRequest;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataReadIndexRequest;
 import io.barnabas.protocol.message.MetadataRequest;
@@ -81,6 +82,7 @@ import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.RaftMessageRequest;
+import io.barnabas.protocol.message.ReadReplicaRangeRequest;
 import io.barnabas.protocol.message.ReadSchemaLogRequest;
 import io.barnabas.protocol.message.ReplicaLogEndsRequest;
 import io.barnabas.protocol.message.RestoreTopicRequest;
@@ -559,6 +561,7 @@ class EnforcedAclsIT {
                 new CompactionProgressRequest(),
                 new ReadSchemaLogRequest(),
                 new AppendSchemaLogRequest(),
+                new ReadReplicaRangeRequest(),
                 new MetadataReadIndexRequest(),
                 new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE),
@@ -570,6 +573,7 @@ class EnforcedAclsIT {
                 ApiKey.SCHEMA_TOPIC,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
+                ApiKey.LOG_DAMAGE,
                 ApiKey.FAULT_RULES,
                 ApiKey.LIST_BACKUPS,
                 ApiKey.SCHEMA_REGISTRY_CALL,
@@ -593,6 +597,7 @@ class EnforcedAclsIT {
             int port = request instanceof CompactionProgressRequest
                             || request instanceof BackupStepRequest
                             || request instanceof ReadSchemaLogRequest
+                            || request instanceof ReadReplicaRangeRequest
                             || request instanceof AppendSchemaLogRequest
                     ? nodes.brokerPort(1)
                     : nodes.controllerPort(1);
@@ -626,6 +631,7 @@ class EnforcedAclsIT {
                 new StrayLogsRequest(),
                 new StrayLogsRequest().claims(List.of(claim)),
                 new RestoreTopicRequest(),
+                new LogDamageRequest(),
                 new FaultRulesRequest(),
                 new FaultRulesRequest().add(List.of("hold", "client=none")).mayRaiseId(true));
         allow("watcher", AclOperation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);

@@ -52,6 +52,7 @@ public final class CommittedRecords {
     /** The partitions whose in-sync replicas must be checked again. */
     private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
 
+    private final InjuredReplicas injured = new InjuredReplicas(this);
     private final EventQueue events;
     private final Losses losses;
     /** The metadata with which all in-sync replicas were checked; null if that is due again. */
@@ -85,6 +86,10 @@ public final class CommittedRecords {
         topicListeners.computeIfAbsent(topic, first -> new ArrayList<>()).add(listener);
     }
 
+    public InjuredReplicas injured() {
+        return injured;
+    }
+
     /** From now on, a batch of a compacted topic may lose records. */
     public void allowCompaction() {
         compacts = true;
@@ -99,6 +104,7 @@ public final class CommittedRecords {
         long fromMs = tail.values().stream().mapToLong(Batch::committedMs).min().orElse(events.nowMs());
         losses.add(id, offset, Math.max(0, end(id) - offset), leaderEpoch, fromMs);
         tail.clear();
+        injured.destroyed(id, offset);
         highWatermarks.put(id, endOnDisks > endInStore ? endOnDisks : 0);
     }
 
@@ -127,6 +133,11 @@ public final class CommittedRecords {
         seen.put(partition, new Seen(view, leadership));
         changed.add(partition.id());
         checkOrder(nodeId, partition, view);
+        check(
+                view.damage().isEmpty() || injured.has(nodeId, partition.id()),
+                partition,
+                nodeId,
+                () -> "is healthy, but reports " + view.damage());
         if (before != null) {
             int epoch = before.leadership.epoch();
             long highWatermark = before.view.highWatermark();
@@ -244,7 +255,7 @@ public final class CommittedRecords {
 
     private void compare(int nodeId, Partition partition, long from, boolean isCredible) {
         var view = partition.log().view();
-        long offset = Math.max(from, view.localStartOffset());
+        long offset = Math.max(Math.max(from, view.localStartOffset()), injured.untouchedFrom(nodeId, partition.id()));
         while (offset < view.highWatermark()) {
             long next = offset;
             for (var batch : new RecordBatches(read(partition, offset))) {

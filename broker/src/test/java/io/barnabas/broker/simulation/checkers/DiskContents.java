@@ -13,6 +13,7 @@ import io.barnabas.broker.simulation.machines.SimulatedProcess;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.PartitionLog;
@@ -87,6 +88,8 @@ final class DiskContents implements AutoCloseable {
             return first.capacity() == 0
                     ? start
                     : Math.min(start, new RecordBatch().wrap(first.flip(), 0).baseOffset());
+        } catch (CorruptRecordsException e) {
+            return start;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -35,13 +35,16 @@ final class EverythingFaults {
     private final Recipe recipe;
     private final EverythingOperator operator;
     private final Runnable burst;
+    private final DamagedFiles files;
     /** Long enough for a repair, and for tombstones to expire after it. */
     private final long longMs;
 
     private long lastEndMs;
 
     /** Runs the burst just before each fault, so that it finds clients at work. */
-    EverythingFaults(SimulatedCluster cluster, Recipe recipe, EverythingOperator operator, Runnable burst) {
+    EverythingFaults(
+            SimulatedCluster cluster, Recipe recipe, EverythingOperator operator, DamagedFiles files, Runnable burst) {
+        this.files = files;
         this.cluster = cluster;
         this.events = cluster.events();
         this.recipe = recipe;
@@ -51,6 +54,7 @@ final class EverythingFaults {
     }
 
     void plan() {
+        files.plan();
         recipe.plan(Ingredient.RESTARTS, 2 * recipe.intensity(), () -> afterBurst(() -> restart(victim())));
         plan(Ingredient.CRASHES, 3, () -> {
             var machine = victim();
@@ -257,7 +261,7 @@ final class EverythingFaults {
             return;
         }
         boolean wasUp = machine.isUp();
-        cluster.takeDown(machine, crash);
+        cluster.takeDown(machine, !crash.losesDisk() || files.letsGoOfDisk(machine) ? crash : Crash.POWER_LOSS);
         if (wasUp) {
             startLater(machine, events.chance(0.15) ? longMs / 2 : events.chance(0.3) ? MAX_ALONE_MS : SHORT_MS);
         }
@@ -287,7 +291,8 @@ final class EverythingFaults {
         var machine = cluster.any();
         if (machine.isUp()
                 && cluster.size() > BrokerFates.REPLICAS
-                && cluster.living().size() == cluster.size()) {
+                && cluster.living().size() == cluster.size()
+                && files.letsGoOfDisk(machine)) {
             recipe.arose(Ingredient.LOST_NODES);
             cluster.takeDown(machine, Crash.FOR_GOOD);
             new LastResortElector(cluster, machine.nodeId(), () -> recipe.isOver() && events.nowMs() > lastEndMs)

@@ -43,6 +43,7 @@ final class EverythingRun {
     private final EverythingSettings settings;
     private final SimulatedCluster cluster;
     private final MetadataPromises promises;
+    private final DamagedFiles files;
     private final Clients clients = new Clients();
     private long faultsEndMs;
     private long countedEvents;
@@ -63,7 +64,7 @@ final class EverythingRun {
                 recipe.has(Ingredient.SCHEMAS) ? RegistryLoad.enable(network, settings.configs()) : settings.configs();
         events.log("min.insync.replicas is " + settings.minInsyncReplicas + ", the levels are "
                 + network.initialLevels() + ", and the configs " + new TreeMap<>(configs));
-        IntFunction<Map<String, String>> files = recipe.has(Ingredient.BACKUPS)
+        IntFunction<Map<String, String>> ofNodes = recipe.has(Ingredient.BACKUPS)
                 ? TieringRun.withHastyNode(events, BrokerFates.VOTERS, configs)
                 : nodeId -> configs;
         cluster = new SimulatedCluster(
@@ -71,7 +72,8 @@ final class EverythingRun {
                 BrokerFates.VOTERS,
                 recipe.has(Ingredient.FSYNC),
                 settings.minInsyncReplicas,
-                nodeId -> withRack(nodeId, files.apply(nodeId)));
+                nodeId -> withRack(nodeId, ofNodes.apply(nodeId)));
+        files = new DamagedFiles(cluster, recipe);
         promises = new MetadataPromises(cluster);
         cluster.alwaysCheck(this::checkPace);
         time.failures().allowOnly(this::isExplained);
@@ -143,7 +145,7 @@ final class EverythingRun {
         schemas.ifPresent(registry -> registry.start(clients::begin));
         backups.ifPresent(BackupDrill::start);
         operator.plan(settings.minInsyncReplicas);
-        disturb(new EverythingFaults(cluster, recipe, operator, load::hurry));
+        disturb(new EverythingFaults(cluster, recipe, operator, files, load::hurry));
 
         lookAfter(operator);
         new DisputeSettler(cluster).start();
@@ -238,6 +240,7 @@ final class EverythingRun {
         return areAllServing()
                 && cluster.living().stream().allMatch(id -> !isAbsent(id))
                 && ailing().isEmpty()
+                && files.areHealed()
                 && !cluster.newestImage().moves().isBusy()
                 && cluster.newestImage().tiers().all().noneMatch(each -> each.getValue()
                         .isRestoring())
@@ -266,7 +269,7 @@ final class EverythingRun {
             time.poll(what, condition);
         } catch (AssertionError e) {
             events.log("end: the clients " + clients + " are not done. "
-                    + cluster.newestImage().moves());
+                    + cluster.newestImage().moves() + ". " + files);
             ailing().forEach((id, partition) -> events.log("end: " + id.topicPartition() + " is " + partition));
             throw e;
         }

@@ -131,6 +131,9 @@ final class EverythingSettings {
         put("log.segment.delete.delay.ms", events.between(0, 1_000));
         put("log.flush.offset.checkpoint.interval.ms", events.oneOf(List.of(700, 3_000, 60_000)));
         put("log.index.interval.bytes", events.oneOf(List.of(0, 200, 4_096)));
+        if (recipe.has(Ingredient.DAMAGED_FILES) || events.chance(0.3)) {
+            put("log.scan.interval.ms", events.between(2_000, 15_000));
+        }
         // These are for the internal topics too.
         put("log.roll.ms", events.between(1_000, 6_000));
         put("log.cleaner.min.cleanable.ratio", events.oneOf(List.of(0.01, 0.01, 0.3)));

@@ -42,6 +42,8 @@ enum Ingredient {
     STORE_OUTAGES,
     /** Needs backups. */
     DAMAGED_OBJECTS,
+    /** See {@link DamagedFiles}. */
+    DAMAGED_FILES,
     FULL_DISKS,
     BAD_DISKS,
     BAD_NETWORK,

@@ -58,7 +58,7 @@ final class Recipe {
             case LONE_FAULTS -> 0.15;
             case TRANSACTIONS, COMPACTION, TIERING -> focus == Focus.REPLICATION ? 0.03 : 0.2;
             case AMBUSHES, CRASHES -> 0.8;
-            case RESTORES, DAMAGED_OBJECTS, STORE_OUTAGES, REASSIGNMENTS, RESTARTS -> 0.6;
+            case RESTORES, DAMAGED_FILES, DAMAGED_OBJECTS, STORE_OUTAGES, REASSIGNMENTS, RESTARTS -> 0.6;
             // These give less time to the others, or hide what they do.
             case LOST_NODES, JOBS, REPAIRS, UNCLEAN_ELECTIONS, ACLS, QUOTAS, OLD_FEATURE_LEVELS, FSYNC -> 0.2;
             default -> ingredient.hasClients() ? 0.06 : ingredient.isFault() ? shareOfFaults : 0.4;

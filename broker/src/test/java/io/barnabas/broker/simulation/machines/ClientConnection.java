@@ -244,7 +244,13 @@ public final class ClientConnection {
         if (header.correlationId() != request.correlationId) {
             throw new AssertionError("The responses are not in the order of the requests");
         }
-        request.whenDone.accept(request.api.readResponse(reader, request.version), null);
+        var response = request.api.readResponse(reader, request.version);
+        if (client == null && network.isRejectedByClients(server.nodeId(), response)) {
+            unanswered.addFirst(request);
+            end();
+        } else {
+            request.whenDone.accept(response, null);
+        }
     }
 
     /** Makes the network between client and broker fail. */

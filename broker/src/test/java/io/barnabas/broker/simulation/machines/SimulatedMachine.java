@@ -80,6 +80,11 @@ public final class SimulatedMachine {
         return all.get(all.size() == 1 ? 0 : events.random().nextInt(all.size()));
     }
 
+    /** For damage. It is another object after each crash. */
+    public SimulatedDisk disk() {
+        return disk;
+    }
+
     /** A copy of the disk as it is now. */
     public SimulatedDisk copyOfDisk() {
         return disk.snapshot();

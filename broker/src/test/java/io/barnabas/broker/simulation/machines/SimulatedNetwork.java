@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 import io.barnabas.broker.InProcessController;
 import io.barnabas.broker.network.SimulatedListener;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /**
  * The network between the machines, and all connections that are open. Each direction between two machines can be cut
@@ -43,6 +45,7 @@ public final class SimulatedNetwork {
 
     private final NodeClocks clocks;
     private WorkWatcher watcher = WorkWatcher.NONE;
+    private BiPredicate<Integer, ApiMessage> rejected = (nodeId, response) -> false;
 
     /** The node that answers at the address of a node, if it is not that node. */
     private final Map<Integer, Integer> routes = new HashMap<>();
@@ -71,6 +74,15 @@ public final class SimulatedNetwork {
 
     public NodeClocks clocks() {
         return clocks;
+    }
+
+    /** From now on, a client ends its connection at such a response of a node, and tries again. */
+    public void letClientsReject(BiPredicate<Integer, ApiMessage> responses) {
+        rejected = responses;
+    }
+
+    boolean isRejectedByClients(int nodeId, ApiMessage response) {
+        return rejected.test(nodeId, response);
     }
 
     WorkWatcher watcher() {

@@ -267,6 +267,11 @@ public final class SimulatedNode {
         return hasFailingDisk;
     }
 
+    /** Whether the work in the background gets on. */
+    public boolean hasWorkingDisk() {
+        return !hasFailingDisk && !process.isPaused() && !process.isSlow() && disk.usableBytes(LOG_DIR) > 0;
+    }
+
     /** Runs a check that reads the logs. A disk that fails for the broker still works for it. */
     void inspect(Runnable check) {
         isInspected = true;

@@ -126,6 +126,10 @@ public final class SimulatedProcess implements BrokerEnvironment {
         maxDiskNs = slow ? MAX_SLOW_DISK_NS : MAX_DISK_NS;
     }
 
+    boolean isSlow() {
+        return maxDiskNs > MAX_DISK_NS;
+    }
+
     public boolean hasHadSlowDisk() {
         return hasHadSlowDisk;
     }

@@ -69,6 +69,7 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
     public List<Finding> judge(ClusterSnapshot cluster, HealthFacts facts) {
         var findings = new ArrayList<>(new BackupFindings(facts, cluster.nowMs()).all());
         findings.addAll(new DiskFindings(cluster, facts).all());
+        findings.addAll(new DamageFindings(facts).all());
         findings.addAll(new StallFindings(facts).all());
         facts.brokers().forEach((node, health) -> {
             findings.addAll(new MemoryFindings(node, health).all());

@@ -62,8 +62,8 @@ record StallFindings(HealthCheck.HealthFacts facts) {
         return switch (cause) {
             case FUTURE_TIMESTAMP -> futureTimestamp(problem, replicas.get(0).log());
             case ERROR ->
-                List.of(Remedy.byHand("The log of " + nodes + " has the details. If a batch is damaged and another"
-                        + " replica is sound, reassign the partition to other brokers, so that it is copied anew."));
+                List.of(Remedy.byHand("The log of " + nodes + " has the details. If a batch is damaged, the work goes"
+                        + " on after its repair."));
             case NO_SPACE ->
                 List.of(Remedy.byHand("Enlarge the disk of " + nodes + ", or free space on it. The " + problem.work()
                         + " needs room for at most one segment."));

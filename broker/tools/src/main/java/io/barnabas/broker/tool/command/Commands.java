@@ -32,6 +32,7 @@ public final class Commands {
             "acl",
             "fault",
             "doctor",
+            "damage",
             "backup",
             "restore",
             "assess",
@@ -66,6 +67,7 @@ public final class Commands {
             case "acl" -> AclCommands.ALL;
             case "fault" -> FaultCommands.ALL;
             case "doctor" -> List.of(DoctorCommand.DOCTOR);
+            case "damage" -> DamageCommands.ALL;
             case "backup" -> List.of(BackupCommands.BACKUP);
             case "restore" -> List.of(BackupCommands.RESTORE);
             case "assess" -> MirrorCheckCommands.ASSESS;

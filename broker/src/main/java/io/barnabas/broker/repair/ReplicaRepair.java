@@ -1,0 +1,222 @@
+package io.barnabas.broker.repair;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.protocol.damage.RepairState;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.DamagedSegments;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.LogCheck;
+import io.barnabas.storage.segment.SegmentNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt to make one replica whole: it checks what is suspect, and then repairs each damaged segment, oldest first. */
+final class ReplicaRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
+
+    private final RepairContext context;
+    private final Partition partition;
+    private final PartitionLog log;
+    private final BatchWalks walks;
+    private final RepairHistory history;
+    private final Predicate<DamagedRange> isGivenUp;
+
+    private final List<DamagedRange> lost = new ArrayList<>();
+    private String obstacle = "";
+    private boolean hasMended;
+
+    /**
+     * How an attempt has ended.
+     *
+     * @param lost the ranges that nobody has
+     * @param obstacle why others are still damaged; empty if none is
+     */
+    record Outcome(boolean hasMended, List<DamagedRange> lost, String obstacle) {
+        static final Outcome NONE = new Outcome(false, List.of(), "");
+    }
+
+    ReplicaRepair(
+            RepairContext context, Partition partition, RepairHistory history, Predicate<DamagedRange> isGivenUp) {
+        this.context = context;
+        this.partition = partition;
+        this.walks = walksOf(partition);
+        this.log = walks.log();
+        this.history = history;
+        this.isGivenUp = isGivenUp;
+    }
+
+    static BatchWalks walksOf(Partition partition) {
+        return new BatchWalks(partition.log(), partition.leadership().isReplicated());
+    }
+
+    /** Has the log refuse reads of what a check has found, and tells the operator what is new. Any thread. */
+    static CompletionStage<Void> mark(RepairContext context, Partition partition, LogCheck check) {
+        return partition.changeLog(check::mark).thenAccept(news -> announce(context, partition, news));
+    }
+
+    static void announce(RepairContext context, Partition partition, List<DamagedRange> news) {
+        context.found().add(news.size());
+        for (var range : news) {
+            LOG.warn(
+                    "{} {}",
+                    partition.log().path().resolve(SegmentNames.name(range.segmentOffset(), SegmentNames.LOG)),
+                    range.predicate());
+        }
+    }
+
+    /** @param suspects offsets in the segments that are read through first */
+    CompletionStage<Outcome> run(Set<Long> suspects) {
+        return CompletableFuture.supplyAsync(() -> check(suspects), context.thread())
+                .thenCompose(check -> check.hasFound() ? mark(context, partition, check) : done())
+                .thenCompose(marked -> log.view().damage().isEmpty() ? done() : repair())
+                .thenApplyAsync(repaired -> new Outcome(hasMended, lost, obstacle), context.thread());
+    }
+
+    private LogCheck check(Set<Long> suspects) {
+        var check = new LogCheck(walks, Optional.empty());
+        var view = check.view();
+        onDisk(check::checkFiles);
+        suspects.stream()
+                .map(offset -> view.extentAt(offset).segment().baseOffset())
+                .distinct()
+                .forEach(base -> onDisk(() -> check.checkSegment(base)));
+        return check;
+    }
+
+    private CompletionStage<Void> repair() {
+        return CompletableFuture.runAsync(() -> onDisk(log::listSegments), context.thread())
+                .thenCompose(saved -> partition.changeLog(this::prepare))
+                .thenComposeAsync(prepared -> rewriteAll(), context.thread());
+    }
+
+    private Void prepare() throws StorageException {
+        if (partition.log() == log) {
+            new DamagedSegments(log).rollIfDamaged(nowMs());
+            partition.acceptMissingStart();
+        }
+        return null;
+    }
+
+    private CompletionStage<Void> rewriteAll() {
+        if (log.view().damage().isEmpty()) {
+            return done();
+        }
+        // A start must trust the segments behind a hole, and compact what a repair brings.
+        onDisk(() -> log.flushRolled(nowMs()));
+        onDisk(log::listSegments);
+        var rewritten = log.directory().rewritten();
+        if (log.mayHaveGaps()) {
+            onDisk(() -> context.logs().checkpointCleaned(log.directory()));
+        }
+        if (!rewritten.add(log.partition())) {
+            obstacle = "It waits for the end of a compaction.";
+            return done();
+        }
+        var all = done();
+        for (long base : log.view().damage().ranges().stream()
+                .map(DamagedRange::segmentOffset)
+                .distinct()
+                .toList()) {
+            all = all.thenComposeAsync(before -> rewrite(base), context.thread());
+        }
+        return all.whenComplete((nothing, failure) -> rewritten.remove(log.partition()));
+    }
+
+    private CompletionStage<Void> rewrite(long segmentOffset) {
+        return new SegmentRepair(partition, walks, segmentOffset, sources(), isGivenUp, context.thread())
+                .run()
+                .thenCompose(this::take);
+    }
+
+    /** Those in sync come first, because they are the least likely to be down. */
+    private List<RangeSource> sources() {
+        var leadership = partition.leadership();
+        var sources = new ArrayList<RangeSource>();
+        leadership.replicas().stream()
+                .filter(id -> id != context.brokerId())
+                .sorted(Comparator.comparing(id -> !leadership.isr().contains(id)))
+                .forEach(id -> sources.add(new ReplicaSource(context.peers(), partition, id)));
+        var tier = partition.tier();
+        if (tier != null && !tier.pointer().outdated() && !log.mayHaveGaps()) {
+            sources.add(new StoreSource(tier, context.thread()));
+        }
+        return sources;
+    }
+
+    private CompletionStage<Void> take(SegmentRepair.Result result) {
+        context.copiedBytes().add(result.copiedBytes());
+        lost.addAll(result.lost());
+        obstacle = obstacle.isEmpty() ? result.obstacle() : obstacle;
+        if (!result.mended().isEmpty()) {
+            hasMended = true;
+            onDisk(log::listSegments);
+            tell(result);
+        }
+        return result.deletedBelow() == 0
+                ? done()
+                : partition.changeLog(() -> {
+                    hasMended |= partition.log() == log && partition.dropRecordsBelow(result.deletedBelow());
+                    return null;
+                });
+    }
+
+    private void tell(SegmentRepair.Result result) {
+        var left = log.view().damage();
+        var repaired = result.mended().stream()
+                .filter(range -> !left.includes(range)
+                        && left.firstBetween(range.fromOffset(), range.endOffset())
+                                .isEmpty()
+                        && result.givenUp().stream()
+                                .noneMatch(part -> part.overlaps(range.fromOffset(), range.endOffset())))
+                .toList();
+        history.add(log.partition(), repaired, RepairState.REPAIRED);
+        history.add(log.partition(), result.givenUp(), RepairState.GIVEN_UP);
+        long base = result.mended().get(0).segmentOffset();
+        LOG.info(
+                "{} is written again, with {} bytes from others{}{}",
+                log.path().resolve(SegmentNames.name(base, SegmentNames.LOG)),
+                result.copiedBytes(),
+                left.inSegment(base).isEmpty() ? "" : ", but is not whole yet",
+                result.stray()
+                        .map(path -> ". The damaged file is kept in " + path)
+                        .orElse(""));
+        result.givenUp()
+                .forEach(part -> LOG.warn(
+                        "An operator has given up the offsets {} to {} of {}",
+                        part.fromOffset(),
+                        part.endOffset() - 1,
+                        partition));
+    }
+
+    private long nowMs() {
+        return partition.clock().nowMs();
+    }
+
+    private static CompletionStage<Void> done() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private interface DiskStep {
+        void run() throws StorageException;
+    }
+
+    private static void onDisk(DiskStep step) {
+        try {
+            step.run();
+        } catch (StorageException e) {
+            throw new CompletionException(e);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.barnabas.broker.simulation;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.simulation.machines.Crash;
+import io.barnabas.broker.simulation.machines.SimulatedNode;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.LogDamageRequest;
+import io.barnabas.protocol.message.NodeReportRequest;
+import io.barnabas.protocol.message.NodeReportResponse;
+import io.barnabas.storage.segment.SegmentNames;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+/** Three replicas have the segments 0, 3, 6 and 9 with three batches each, and lose some of that. Node 1 leads. */
+class DamagedReplicaTest {
+    private static final int BATCHES_A_SEGMENT = 3;
+    private static final int RECORDS = 12;
+    private static final long SCAN_MS = 600_000;
+
+    private final ScriptedCluster script = new ScriptedCluster(
+            1,
+            2,
+            Map.of(
+                    "log.roll.ms", "500",
+                    "log.initial.task.delay.ms", "0",
+                    "log.scan.interval.ms", Long.toString(SCAN_MS)));
+    private final List<String> written = new ArrayList<>();
+
+    @BeforeEach
+    void fill() {
+        script.createTopic(1, 2, 3);
+        for (int offset = 0; offset < RECORDS; offset++) {
+            script.pass(offset % BATCHES_A_SEGMENT == 0 ? 1_000 : 0);
+            written.add("record " + (char) ('a' + offset));
+            script.write(written.get(offset));
+        }
+        script.pass(3_000);
+    }
+
+    @AfterEach
+    void close() {
+        script.close();
+    }
+
+    @Test
+    void theScanFindsWhatNobodyReads() {
+        changeRecord(3, 4);
+        script.pass(SCAN_MS);
+        awaitReport(3, "4..5 repaired");
+        assertEquals(written, script.records(3));
+    }
+
+    @Test
+    void aNewReplicaMakesItsLeaderRepairItself() {
+        changeRecord(1, 4);
+        script.cluster().takeDown(script.node(3), Crash.NEW_DISK);
+        script.bringBack(3);
+        script.awaitAllInSync();
+        awaitReport(1, "4..5 repaired");
+        assertAllHave(written);
+    }
+
+    @Test
+    void missingFirstSegmentsDoNotSpread() {
+        script.stop(1);
+        deleteSegment(1, 0);
+        deleteSegment(1, 3);
+        script.bringBack(1);
+        script.awaitAllInSync();
+        var unused = script.electPreferred(1);
+        script.awaitLeader(1);
+        script.pass(3_000);
+        assertAllHave(written);
+        assertEquals(List.of("0..3 repaired", "3..6 repaired"), reports(1));
+    }
+
+    @Test
+    void replicasThatLackOtherBatchesOfOneSegmentMendEachOther() {
+        for (int nodeId = 1; nodeId <= 3; nodeId++) {
+            for (int offset = 3; offset < 6; offset++) {
+                if (offset != 2 + nodeId) {
+                    changeRecord(nodeId, offset);
+                }
+            }
+        }
+        checkAll();
+        script.pass(5_000);
+        assertAllHave(written);
+    }
+
+    @Test
+    void aWholeReplicaLeadsWhileTheRepairWaits() {
+        var rewritten = script.replica(1).log().directory().rewritten();
+        // As if a long compaction were running.
+        rewritten.add(script.replica(1).name());
+        changeRecord(1, 4);
+        check(1);
+        script.awaitLeader(2);
+        assertEquals(List.of("4..5 waiting"), reports(1));
+        assertEquals(2, script.fetchAfterMetadataFrom(2, 4));
+        rewritten.clear();
+        awaitReport(1, "4..5 repaired");
+    }
+
+    @Test
+    void aReassignmentDoesNotRemoveTheLastWholeReplica() {
+        var rewritten = script.replica(1).log().directory().rewritten();
+        rewritten.add(script.replica(1).name());
+        changeRecord(1, 4);
+        check(1);
+        script.awaitLeader(2);
+        var refusal = assertThrows(AssertionError.class, () -> script.beginReassignment(List.of(1)));
+        assertEquals(ErrorCode.INVALID_REPLICA_ASSIGNMENT.message(), refusal.getMessage());
+        rewritten.clear();
+        awaitReport(1, "4..5 repaired");
+        script.reassign(1);
+        assertEquals(written, script.records(1));
+    }
+
+    @Test
+    void whatNobodyHasStaysUntilAnOperatorGivesItUp() {
+        Stream.of(1, 2, 3).forEach(nodeId -> changeRecord(nodeId, 4));
+        checkAll();
+        script.pass(60_000);
+        Stream.of(1, 2, 3).forEach(nodeId -> assertEquals(List.of("4..5 lost"), reports(nodeId)));
+        var refusal = assertThrows(CompletionException.class, () -> script.fetchAfterMetadataFrom(1, 4));
+        assertEquals(
+                ErrorCode.KAFKA_STORAGE_ERROR.toString(), refusal.getCause().getMessage());
+        assertEquals(1, script.fetchAfterMetadataFrom(1, 3));
+        assertEquals(1, script.fetchAfterMetadataFrom(1, 5));
+
+        script.stop(2);
+        script.bringBack(2);
+        awaitReport(2, "4..5 lost");
+        Stream.of(1, 2, 3).forEach(this::giveUp);
+        written.remove(4);
+        assertAllHave(written);
+        assertEquals(List.of("4..5 given-up"), reports(1));
+    }
+
+    @Test
+    void nothingIsGivenUpWhileAReplicaIsDown() {
+        script.stop(3);
+        changeRecord(1, 4);
+        changeRecord(2, 4);
+        check(1);
+        check(2);
+        awaitReport(1, "4..5 waiting");
+        giveUp(1);
+        assertEquals(List.of("4..5 waiting"), reports(1));
+        script.bringBack(3);
+        awaitReport(1, "4..5 repaired");
+        awaitReport(2, "4..5 repaired");
+        assertAllHave(written);
+    }
+
+    @Test
+    void theActiveSegmentOfARunningLeaderIsRepaired() {
+        changeRecord(1, 10);
+        check(1);
+        awaitReport(1, "10..11 repaired");
+        written.add("one more");
+        script.write("one more");
+        script.awaitEqualLogs();
+        assertAllHave(written);
+    }
+
+    @Test
+    void aFormerLeaderDropsADamagedRecordThatWasNeverCommitted() {
+        script.moveController(2);
+        script.separate(1, 2);
+        script.separate(1, 3);
+        var alone = script.produce(1, "record m", ScriptedCluster.ACKS_LEADER);
+        script.await("the leader has a record of its own", alone::isDone);
+        changeRecord(1, RECORDS);
+        check(1);
+        script.awaitLeaderOtherThan(1);
+        written.add("of the next leader");
+        script.write("of the next leader");
+        script.network().heal(1, 2);
+        script.network().heal(1, 3);
+        script.awaitAllInSync();
+        assertAllHave(written);
+    }
+
+    private void assertAllHave(List<String> records) {
+        Stream.of(1, 2, 3).forEach(nodeId -> assertEquals(records, script.records(nodeId), "node " + nodeId));
+    }
+
+    private Path injure(int nodeId, long segmentOffset) {
+        script.cluster()
+                .committed()
+                .injured()
+                .add(nodeId, script.replica(nodeId).id(), RECORDS + 1);
+        return SimulatedNode.LOG_DIR.resolve(TOPIC + "-0").resolve(SegmentNames.name(segmentOffset, SegmentNames.LOG));
+    }
+
+    private void deleteSegment(int nodeId, long baseOffset) {
+        script.node(nodeId).disk().lose(injure(nodeId, baseOffset));
+    }
+
+    /** Changes the last letter of a value. All batches have the same size. */
+    private void changeRecord(int nodeId, int offset) {
+        var view = script.replica(nodeId).log().view();
+        long base = view.extentAt(offset).segment().baseOffset();
+        int batchBytes = view.segment(0).sizeBytes() / BATCHES_A_SEGMENT;
+        script.node(nodeId)
+                .disk()
+                .overwrite(injure(nodeId, base), (int) (offset - base + 1) * batchBytes - 2, new byte[] {'?'});
+    }
+
+    private void checkAll() {
+        Stream.of(1, 2, 3).forEach(this::check);
+    }
+
+    private void check(int nodeId) {
+        script.call(nodeId, new LogDamageRequest().checkId(Uuid.ONE).startsCheck(true), 0);
+    }
+
+    private void giveUp(int nodeId) {
+        var range = new LogDamageRequest.GivenUpRange()
+                .topicName(TOPIC)
+                .topicId(script.topicId())
+                .fromOffset(4)
+                .endOffset(5);
+        script.call(nodeId, new LogDamageRequest().givenUp(List.of(range)), 0);
+    }
+
+    private void awaitReport(int nodeId, String report) {
+        for (int tries = 0; tries < 100 && !reports(nodeId).contains(report); tries++) {
+            script.pass(500);
+        }
+        assertEquals(List.of(report), reports(nodeId));
+    }
+
+    private List<String> reports(int nodeId) {
+        NodeReportResponse report = script.call(nodeId, new NodeReportRequest().onlyHealth(true), 0);
+        return report.health().damage().stream()
+                .map(each -> each.fromOffset() + ".." + each.endOffset() + " " + each.state())
+                .toList();
+    }
+}

@@ -1,0 +1,138 @@
+package io.barnabas.broker.simulation.checkers;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.message.ShareFetchResponse;
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.storage.damage.WholeBatches.Extent;
+import io.barnabas.storage.file.SimulatedDisk;
+
+/** The replicas whose files a fault has changed. No other may call itself damaged, or send a batch that is not intact. */
+public final class InjuredReplicas {
+    private final CommittedRecords committed;
+    private final Map<Replica, Injury> injured = new HashMap<>();
+
+    private record Replica(int nodeId, PartitionId partition) {}
+
+    /** @param endOffset the later records were not touched */
+    private record Injury(TopicIdPartition partition, long endOffset) {}
+
+    InjuredReplicas(CommittedRecords committed) {
+        this.committed = committed;
+    }
+
+    private static Replica replica(int nodeId, TopicIdPartition id) {
+        return new Replica(nodeId, new PartitionId(id.topicId(), id.partition()));
+    }
+
+    public void add(int nodeId, TopicIdPartition id, long endOffset) {
+        injured.put(replica(nodeId, id), new Injury(id, Math.max(endOffset, untouchedFrom(nodeId, id))));
+    }
+
+    /** Other records will get the offsets from this one on. */
+    void destroyed(TopicIdPartition id, long offset) {
+        injured.replaceAll((replica, injury) ->
+                injury.partition.equals(id) ? new Injury(id, Math.min(offset, injury.endOffset)) : injury);
+    }
+
+    boolean has(int nodeId, TopicIdPartition id) {
+        return injured.containsKey(replica(nodeId, id));
+    }
+
+    long untouchedFrom(int nodeId, TopicIdPartition id) {
+        var injury = injured.get(replica(nodeId, id));
+        return injury == null ? 0 : injury.endOffset;
+    }
+
+    /**
+     * Whether a response has changed bytes of an injured replica. A broker sends files without reading them, so it cannot
+     * prevent that before it has found the damage.
+     */
+    public boolean hasChangedBytes(int nodeId, ApiMessage response) {
+        if (response instanceof FetchResponse fetch && !injured.isEmpty()) {
+            return fetch.responses().stream().anyMatch(topic -> topic.partitions().stream()
+                    .anyMatch(part -> part.records() != null
+                            && isChanged(
+                                    new Replica(nodeId, new PartitionId(topic.topicId(), part.partitionIndex())),
+                                    part.records().buffer())));
+        }
+        return response instanceof ShareFetchResponse fetch
+                && fetch.responses().stream().anyMatch(topic -> topic.partitions().stream()
+                        .anyMatch(part -> part.records() != null
+                                && isChanged(
+                                        new Replica(nodeId, new PartitionId(topic.topicId(), part.partitionIndex())),
+                                        part.records().buffer())));
+    }
+
+    private boolean isChanged(Replica replica, ByteBuffer records) {
+        var injury = injured.get(replica);
+        return injury != null && endOfIntact(injury.partition, records.duplicate()) < 0;
+    }
+
+    /** Returns −1 unless all are committed batches. */
+    private long endOfIntact(TopicIdPartition id, ByteBuffer records) {
+        long end = 0;
+        try {
+            for (var batch : new RecordBatches(records)) {
+                if (batch.baseOffset() < end || !isCommitted(id, batch)) {
+                    return -1;
+                }
+                end = batch.nextOffset();
+            }
+            return end;
+        } catch (CorruptRecordsException e) {
+            return -1;
+        }
+    }
+
+    private boolean isCommitted(TopicIdPartition id, RecordBatch batch) {
+        var known = committed.of(id).get(batch.baseOffset());
+        return batch.crcIsValid()
+                && known != null
+                && known.nextOffset() == batch.nextOffset()
+                && known.leaderEpoch() == batch.partitionLeaderEpoch();
+    }
+
+    /**
+     * Whether the files of a replica have intact batches up to an offset, without a gap unless it is compacted. It does not
+     * read through the log, which would give the broker a hint.
+     */
+    public boolean isWhole(Partition replica, SimulatedDisk disk, long endOffset) {
+        var view = replica.log().view();
+        for (var segment : view.segments()) {
+            var extent = view.extentAt(segment.baseOffset());
+            if (segment.baseOffset() < endOffset && segment != view.active()) {
+                var bytes = ByteBuffer.wrap(disk.content(segment.log().path()).orElse(new byte[1]));
+                long end = bytes.limit() == extent.sizeBytes() ? endOfIntact(replica.id(), bytes.duplicate()) : -1;
+                if (end < 0 || !(replica.log().mayHaveGaps() || hasAll(replica, extent, bytes))) {
+                    return false;
+                }
+                int sizeBytes = 0;
+                for (var batch : new RecordBatches(bytes)) {
+                    sizeBytes += batch.sizeBytes();
+                }
+                if (sizeBytes != extent.sizeBytes()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static boolean hasAll(Partition replica, Extent extent, ByteBuffer bytes) {
+        long next = Math.max(extent.segment().baseOffset(), replica.log().view().localStartOffset());
+        for (var batch : new RecordBatches(bytes.duplicate())) {
+            next = batch.baseOffset() <= next ? Math.max(next, batch.nextOffset()) : next;
+        }
+        return next >= extent.endOffset();
+    }
+}

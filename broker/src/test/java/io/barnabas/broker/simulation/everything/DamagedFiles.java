@@ -1,0 +1,224 @@
+package io.barnabas.broker.simulation.everything;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.simulation.machines.EventQueue;
+import io.barnabas.broker.simulation.machines.SimulatedCluster;
+import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.storage.damage.WholeBatches.Extent;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.segment.Segment;
+import io.barnabas.storage.segment.SegmentNames;
+
+/**
+ * Changes, zeroes, cuts and deletes the files of closed segments, on running and stopped nodes. Another replica always has
+ * the records, so each replica must become whole again.
+ */
+final class DamagedFiles {
+    /** A broker notes a new segment in the background. */
+    private static final long SETTLE_MS = 1_500;
+
+    private static final long LOOK_MS = 250;
+    private static final int BLOCK_BYTES = 128;
+    private static final List<String> ENDINGS =
+            List.of(SegmentNames.LOG, SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.TXN_INDEX, ".snapshot");
+
+    private final SimulatedCluster cluster;
+    private final EventQueue events;
+    private final Recipe recipe;
+    private final List<Injury> unhealed = new ArrayList<>();
+    private IdentityHashMap<Segment, Long> flushedSinceMs = new IdentityHashMap<>();
+
+    /** @param witnesses the other nodes that have these offsets on stable storage */
+    private record Injury(SimulatedMachine machine, TopicIdPartition id, Extent extent, Set<Integer> witnesses) {
+        boolean overlaps(Injury other) {
+            return id.equals(other.id)
+                    && extent.segment().baseOffset() < other.extent.endOffset()
+                    && other.extent.segment().baseOffset() < extent.endOffset();
+        }
+    }
+
+    DamagedFiles(SimulatedCluster cluster, Recipe recipe) {
+        this.cluster = cluster;
+        this.events = cluster.events();
+        this.recipe = recipe;
+    }
+
+    void plan() {
+        if (recipe.has(Ingredient.DAMAGED_FILES)) {
+            cluster.network().letClientsReject(cluster.committed().injured()::hasChangedBytes);
+            events.afterMs(LOOK_MS, this::look);
+            for (int i = 0; i < 3; i++) {
+                recipe.plan(Ingredient.DAMAGED_FILES, 4 * recipe.intensity(), () -> injure(cluster.any()));
+            }
+        }
+    }
+
+    private void look() {
+        var flushed = new IdentityHashMap<Segment, Long>();
+        for (var machine : cluster.machines()) {
+            var node = machine.node();
+            for (var partition : node.partitions()) {
+                var view = partition.log().view();
+                for (var segment : view.segments().subList(0, view.segmentCount() - 1)) {
+                    var sinceMs = flushedSinceMs.get(segment);
+                    boolean works = node.isServing() && node.hasWorkingDisk();
+                    if (sinceMs != null && (works || events.nowMs() - sinceMs >= SETTLE_MS + LOOK_MS)) {
+                        flushed.put(segment, sinceMs);
+                    } else if (works
+                            && view.extentAt(segment.baseOffset()).endOffset()
+                                    <= partition.log().recoveryPoint()) {
+                        flushed.put(segment, events.nowMs());
+                    }
+                }
+            }
+        }
+        flushedSinceMs = flushed;
+        unhealed.removeIf(this::isHealed);
+        if (!recipe.isOver() || !unhealed.isEmpty()) {
+            events.afterMs(LOOK_MS, this::look);
+        }
+    }
+
+    private boolean isHealed(Injury injury) {
+        var node = injury.machine.node();
+        if (injury.machine.isScrapped() || !cluster.has(injury.id.topicId())) {
+            return true;
+        }
+        var replica = node.partition(injury.id.topicPartition());
+        if (!node.isServing() || node.hasFailingDisk()) {
+            return false;
+        }
+        return replica == null
+                || !replica.id().equals(injury.id)
+                || (replica.log().view().damage().isEmpty()
+                        && cluster.committed()
+                                .injured()
+                                .isWhole(replica, injury.machine.disk(), injury.extent.endOffset()));
+    }
+
+    boolean areHealed() {
+        return unhealed.isEmpty();
+    }
+
+    /** Whether a machine may lose its disk, because it has no last whole copy. If so, it counts as lost. */
+    boolean letsGoOfDisk(SimulatedMachine machine) {
+        for (var injury : unhealed) {
+            var others = new HashSet<>(injury.witnesses);
+            others.remove(machine.nodeId());
+            if (others.isEmpty() || !isAtRest(injury.id, others)) {
+                return false;
+            }
+        }
+        unhealed.forEach(injury -> injury.witnesses.remove(machine.nodeId()));
+        return true;
+    }
+
+    private boolean isAtRest(TopicIdPartition id, Set<Integer> replicas) {
+        var topic = cluster.newestImage().topics().byId(id.topicId());
+        return topic == null || topic.partition(id.partition()).targetReplicas().containsAll(replicas);
+    }
+
+    private void injure(SimulatedMachine machine) {
+        var candidates = new ArrayList<Injury>();
+        for (var partition : machine.node().partitions()) {
+            var view = partition.log().view();
+            view.segments().stream()
+                    .filter(segment -> events.nowMs() - flushedSinceMs.getOrDefault(segment, events.nowMs())
+                            >= SETTLE_MS + LOOK_MS)
+                    .flatMap(segment -> injury(machine, partition, view.extentAt(segment.baseOffset())).stream())
+                    .filter(injury -> unhealed.stream().noneMatch(injury::overlaps))
+                    .forEach(candidates::add);
+        }
+        if (!candidates.isEmpty()) {
+            var injury = events.oneOf(candidates);
+            cluster.committed().injured().add(machine.nodeId(), injury.id, injury.extent.endOffset());
+            unhealed.add(injury);
+            recipe.arose(Ingredient.DAMAGED_FILES, injury.id);
+            strike(machine, injury.extent.segment());
+        }
+    }
+
+    /** Empty unless all other replicas have these offsets. */
+    private Optional<Injury> injury(SimulatedMachine machine, Partition partition, Extent extent) {
+        var id = partition.id();
+        var topic = cluster.newestImage().topics().byId(id.topicId());
+        var file = machine.disk().content(extent.segment().log().path());
+        if (topic == null
+                || extent.endOffset() > partition.log().view().highWatermark()
+                || file.map(bytes -> bytes.length != extent.sizeBytes()).orElse(true)) {
+            return Optional.empty();
+        }
+        var assigned = topic.partition(id.partition());
+        var others = new HashSet<>(assigned.replicas());
+        boolean isBearable = others.remove(machine.nodeId())
+                && !others.isEmpty()
+                && !assigned.isReassigning()
+                && assigned.isr().containsAll(others)
+                && !cluster.losses().touchSince(id::equals, 0)
+                && others.stream().allMatch(nodeId -> hasDurably(nodeId, id, extent.endOffset()));
+        return isBearable ? Optional.of(new Injury(machine, id, extent, others)) : Optional.empty();
+    }
+
+    private boolean hasDurably(int nodeId, TopicIdPartition id, long endOffset) {
+        var node = cluster.machine(nodeId).node();
+        var replica = node.partition(id.topicPartition());
+        return node.isServing()
+                && replica != null
+                && replica.id().equals(id)
+                && Math.min(replica.log().recoveryPoint(), replica.log().view().highWatermark()) >= endOffset;
+    }
+
+    @Override
+    public String toString() {
+        return "Not repaired: " + unhealed;
+    }
+
+    private void strike(SimulatedMachine machine, Segment segment) {
+        var disk = machine.disk();
+        var files = ENDINGS.stream()
+                .map(ending -> segment.log().path().resolveSibling(SegmentNames.name(segment.baseOffset(), ending)))
+                .filter(disk::exists)
+                .toList();
+        if (events.chance(0.15)) {
+            events.log(machine + ": all files of " + files.get(0) + " are deleted");
+            files.forEach(disk::lose);
+        } else {
+            var file = events.chance(0.6) ? files.get(0) : events.oneOf(files);
+            events.log(machine + ": " + file + " " + strike(disk, file));
+        }
+    }
+
+    private String strike(SimulatedDisk disk, Path file) {
+        var bytes = disk.content(file).orElseThrow();
+        int kind = bytes.length == 0 ? 0 : events.random().nextInt(6);
+        int position = kind == 0 ? 0 : events.random().nextInt(bytes.length);
+        switch (kind) {
+            case 0 -> {
+                disk.lose(file);
+                return "is deleted";
+            }
+            case 1 -> {
+                disk.cut(file, position);
+                return "is cut at " + position;
+            }
+            case 2 -> {
+                int start = position / BLOCK_BYTES * BLOCK_BYTES;
+                disk.overwrite(file, start, new byte[Math.min(BLOCK_BYTES, bytes.length - start)]);
+                return "has zeros from " + start;
+            }
+            default -> {
+                disk.overwrite(file, position, new byte[] {(byte) (bytes[position] ^ events.between(1, 255))});
+                return "has another byte at " + position;
+            }
+        }
+    }
+}

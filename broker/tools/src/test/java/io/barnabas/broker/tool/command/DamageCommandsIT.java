@@ -1,0 +1,85 @@
+package io.barnabas.broker.tool.command;
+
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+
+import io.barnabas.broker.client.doctor.FindingKind;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** What an operator sees of damage on a broker that has the only replica, in segments of two batches. */
+@Tag("slow")
+class DamageCommandsIT extends OnExaminedBroker {
+    @BeforeEach
+    void fill() throws Exception {
+        start(Map.of());
+        done("topic create orders --config internal.segment.bytes=2500");
+        write(Duration.ZERO);
+    }
+
+    @Test
+    void aLostRecordIsNamedAndGivenUp() throws Exception {
+        assertSays(0, "No damage is known.", "check");
+        try (var segment = new RandomAccessFile(file(4, ".log").toFile(), "rw")) {
+            segment.seek(500);
+            segment.write('?');
+        }
+        assertSays(
+                2,
+                "\"firstOffset\":4,\"lastOffset\":4,\"cause\":\"changed-bytes\",\"state\":\"lost\"",
+                "check",
+                "orders",
+                "--json");
+        var finding = doctor.awaitFinding(FindingKind.RECORDS_LOST, "CRITICAL", "orders-0", "offsets 4 to 4");
+        assertTrue(doctor.apply(finding).err().contains("Nothing was changed."));
+        assertSays(2, "lost", "list");
+
+        doctor.apply(finding, "--yes");
+        assertSays(0, "given-up", "list");
+        doctor.awaitQuiet();
+        assertEquals(9, done("consume orders --from beginning --max 9").lines().count());
+    }
+
+    @Test
+    void aMissingIndexIsRebuiltAndTheDiskIsSuspected() throws Exception {
+        Files.delete(file(4, ".timeindex"));
+        assertSays(0, "repaired", "check", "--broker", "1");
+        assertTrue(Files.exists(file(4, ".timeindex")));
+        start(Map.of());
+        doctor.apply(doctor.awaitFinding(FindingKind.REPLICA_REPAIRED, "orders-0", "may be failing"));
+    }
+
+    @Test
+    void theOldestSegmentsMayBeDeletedToFreeSpace() throws Exception {
+        stop();
+        broker = null;
+        Files.delete(file(0, ".log"));
+        start(Map.of());
+        assertEquals(8, done("consume orders --from beginning --max 8").lines().count());
+        assertSays(0, "No damage is known.", "check");
+    }
+
+    @Test
+    void wrongNamesAreRefused() {
+        assertSays(1, "ordrs", "check", "ordrs");
+        assertSays(1, "--broker must be one of [1].", "list", "--broker", "7");
+        assertSays(0, "nothing is given up", "give-up", "orders", "--yes");
+    }
+
+    private Path file(long baseOffset, String ending) {
+        return home.resolve("data/orders-0/" + "%020d".formatted(baseOffset) + ending);
+    }
+
+    private void assertSays(int code, String text, String... words) {
+        var answer = new Running(broker.bootstrapServers(), "", "damage " + String.join(" ", words)).answer();
+        assertEquals(code, answer.code(), answer::toString);
+        assertTrue((answer.out() + answer.err()).contains(text), answer::toString);
+    }
+}

@@ -1,0 +1,107 @@
+package io.barnabas.storage.damage;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.storage.checkpoint.CheckpointText;
+import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.segment.Segment;
+import io.barnabas.storage.segment.SegmentNames;
+
+/**
+ * The content of {@code barnabas-segments}: the segments that a log has on stable storage, and its known damage. A gap in
+ * the offsets is normal in many logs, so only this list can tell that a file is missing.
+ *
+ * @param segments oldest first
+ */
+public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
+    public static final SegmentList EMPTY = new SegmentList(List.of(), LogDamage.NONE);
+    public static final String FILE = "barnabas-segments";
+
+    /**
+     * An empty file, which says that the listed segments have not been changed on purpose. Apache Kafka and earlier
+     * releases do not update the list, but they delete each file with this ending when they load a log.
+     */
+    public static final String SEAL = FILE + "-seal" + SegmentNames.DELETED;
+
+    /** The size of the active segment, which is listed only for its transaction index. */
+    public static final long GROWING = -1;
+
+    private static final int FIELDS = 5;
+    private static final String SEGMENT = "segment";
+    private static final String CHECKSUM = "checksum";
+
+    /**
+     * One segment.
+     *
+     * @param aborts the number of entries in its transaction index
+     */
+    public record ListedSegment(long baseOffset, long sizeBytes, long aborts, long abortsChecksum) {
+        public static ListedSegment of(Segment segment, long sizeBytes) {
+            var index = segment.transactionIndex().content();
+            return new ListedSegment(segment.baseOffset(), sizeBytes, index.entries(), index.checksum());
+        }
+    }
+
+    public SegmentList withoutSegments() {
+        return new SegmentList(List.of(), damage);
+    }
+
+    /** Throws a {@code DamagedFileException} if the file itself is damaged. */
+    public static SegmentList read(Disk disk, Path directory) throws IOException {
+        var file = directory.resolve(FILE);
+        var lines = CheckpointText.read(disk, file, FIELDS);
+        var texts = lines.stream().map(fields -> String.join(" ", fields)).toList();
+        int last = texts.size() - 1;
+        if (last < 0 || !texts.get(last).equals(checksumLine(texts.subList(0, last)))) {
+            throw CheckpointText.damaged(file, "it does not match its checksum");
+        }
+        var segments = new ArrayList<ListedSegment>();
+        var ranges = new ArrayList<DamagedRange>();
+        for (var fields : lines.subList(0, last)) {
+            long base = CheckpointText.number(file, fields[1]);
+            long first = CheckpointText.number(file, fields[2]);
+            long second = CheckpointText.number(file, fields[3]);
+            if (fields[0].equals(SEGMENT)) {
+                segments.add(new ListedSegment(base, first, second, CheckpointText.number(file, fields[4])));
+            } else {
+                var cause = DamageCause.withId(fields[4]).orElse(DamageCause.CHANGED_BYTES);
+                ranges.add(new DamagedRange(base, first, second, DamagedRange.NO_POSITION, cause));
+            }
+        }
+        return new SegmentList(List.copyOf(segments), LogDamage.NONE.with(ranges));
+    }
+
+    /** Replaces the file, durably. */
+    public void write(Disk disk, Path directory) throws IOException {
+        var lines = new ArrayList<String>();
+        for (var each : segments) {
+            lines.add(line(SEGMENT, each.baseOffset, each.sizeBytes, each.aborts, Long.toString(each.abortsChecksum)));
+        }
+        for (var each : damage.ranges()) {
+            lines.add(line(
+                    "damage",
+                    each.segmentOffset(),
+                    each.fromOffset(),
+                    each.endOffset(),
+                    each.cause().id()));
+        }
+        lines.add(checksumLine(lines));
+        CheckpointText.write(disk, directory.resolve(FILE), lines);
+    }
+
+    private static String line(String kind, long baseOffset, long first, long second, String third) {
+        return kind + " " + baseOffset + " " + first + " " + second + " " + third;
+    }
+
+    private static String checksumLine(List<String> lines) {
+        var crc = new CRC32C();
+        lines.forEach(line -> crc.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
+        return line(CHECKSUM, 0, 0, 0, Long.toString(crc.getValue()));
+    }
+}

@@ -1,0 +1,216 @@
+package io.barnabas.storage.damage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.segment.Segment;
+
+/**
+ * Reads the intact batches of a segment, and notes the ranges between them that are damaged. For one thread.
+ *
+ * <p>Behind damage, it goes on where the stated length or the offset index says that a batch begins. It does not search
+ * for one, because a record may contain the bytes of a batch.
+ */
+public final class WholeBatches {
+    /** Further damage extends the last range. */
+    private static final int MAX_RANGES = 100;
+
+    private static final int LEADER_EPOCH_AT = 12;
+    private static final int MAGIC_AT = 16;
+    private static final int CRC_AT = 17;
+    private static final int CHECKED_FROM = 21;
+    private static final int LAST_OFFSET_DELTA_AT = 23;
+
+    private final Segment segment;
+    private final long endOffset;
+    private final boolean isCutShort;
+    private final FileWindow file;
+    private final EpochRule epochs;
+    private final List<DamagedRange> damage = new ArrayList<>();
+
+    /** Null before the first batch. */
+    private Header current;
+
+    private int nextPosition;
+    private long nextOffset;
+    private boolean hasEnded;
+
+    /** Like the method of a file channel. */
+    public interface Reads {
+        int read(ByteBuffer target, long position) throws IOException;
+    }
+
+    /** Says which leader epochs the batch at an offset may have. */
+    public interface EpochRule {
+        EpochRule ANY = (epoch, offset) -> true;
+
+        boolean allows(int epoch, long offset);
+    }
+
+    /**
+     * What a segment should have.
+     *
+     * @param endOffset the base offset of the next segment, or the end of the log
+     */
+    public record Extent(Segment segment, long sizeBytes, long endOffset) {}
+
+    private record Header(int position, int endPosition, long baseOffset, long nextOffset, int epoch, long crc) {}
+
+    /** Begins at the start of the segment. The file has {@code fileBytes} now. */
+    public WholeBatches(Extent extent, Reads reads, long fileBytes, EpochRule epochs) {
+        this.segment = extent.segment;
+        this.endOffset = extent.endOffset;
+        this.isCutShort = fileBytes < extent.sizeBytes;
+        this.file = new FileWindow(reads, (int) Math.min(fileBytes, extent.sizeBytes));
+        this.epochs = epochs;
+        this.nextOffset = segment.baseOffset();
+    }
+
+    /** Skips what the index shows to lie before an offset. Precondition: nothing was read yet. */
+    public WholeBatches near(long offset) throws IOException {
+        try {
+            nextPosition = Math.min(segment.positionBefore(offset), file.sizeBytes());
+        } catch (IOException e) {
+            ignoreIfDamage(e);
+        }
+        return this;
+    }
+
+    /** Moves to the next intact batch; false if there is none. */
+    public boolean next() throws IOException {
+        int position = nextPosition;
+        while (position < file.sizeBytes()) {
+            var header = headerAt(position);
+            if (header == null || !isIntact(header)) {
+                position = nextStart(position, header);
+            } else if (overlapsSuccessor(header)) {
+                // Either base offset may be the wrong one.
+                position = headerAt(header.endPosition).endPosition;
+            } else {
+                if (position > nextPosition) {
+                    note(header.baseOffset, DamageCause.CHANGED_BYTES);
+                }
+                current = header;
+                nextPosition = header.endPosition;
+                nextOffset = header.nextOffset;
+                return true;
+            }
+        }
+        if (!hasEnded && (isCutShort || nextPosition < file.sizeBytes())) {
+            note(endOffset, isCutShort ? DamageCause.CUT_SHORT : DamageCause.CHANGED_BYTES);
+        }
+        hasEnded = true;
+        nextPosition = file.sizeBytes();
+        return false;
+    }
+
+    private void note(long end, DamageCause cause) {
+        if (end <= nextOffset) {
+            damage.add(DamagedRange.ofFiles(segment.baseOffset(), cause));
+        } else if (damage.size() < MAX_RANGES) {
+            damage.add(new DamagedRange(segment.baseOffset(), nextOffset, end, nextPosition, cause));
+        } else {
+            var last = damage.remove(damage.size() - 1);
+            damage.add(new DamagedRange(last.segmentOffset(), last.fromOffset(), end, last.position(), last.cause()));
+        }
+    }
+
+    /** Null if no batch can begin here. */
+    private Header headerAt(int position) throws IOException {
+        if (file.sizeBytes() - position < RecordBatch.HEADER_SIZE_BYTES) {
+            return null;
+        }
+        var bytes = file.slice(position, RecordBatch.HEADER_SIZE_BYTES);
+        long sizeBytes = RecordBatch.statedSizeBytes(bytes, 0);
+        if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || sizeBytes > file.sizeBytes() - position) {
+            return null;
+        }
+        // No offset follows that of a batch with another format.
+        long base = bytes.get(MAGIC_AT) == RecordBatch.MAGIC ? bytes.getLong(0) : Long.MAX_VALUE;
+        return new Header(
+                position,
+                position + (int) sizeBytes,
+                base,
+                base + bytes.getInt(LAST_OFFSET_DELTA_AT) + 1,
+                bytes.getInt(LEADER_EPOCH_AT),
+                Integer.toUnsignedLong(bytes.getInt(CRC_AT)));
+    }
+
+    /** The checksum covers neither the base offset nor the leader epoch. */
+    private boolean isIntact(Header header) throws IOException {
+        return nextOffset <= header.baseOffset
+                && header.baseOffset < header.nextOffset
+                && header.nextOffset <= endOffset
+                && hasValidChecksum(header)
+                && (epochs.allows(header.epoch, header.baseOffset) || isRuleWrongAt(header));
+    }
+
+    private boolean hasValidChecksum(Header header) throws IOException {
+        return file.checksum(header.position + CHECKED_FROM, header.endPosition) == header.crc;
+    }
+
+    /** It is, if an intact neighbour has the same epoch or breaks the rule too, as in a log whose epochs go back. */
+    private boolean isRuleWrongAt(Header header) throws IOException {
+        var successor = headerAt(header.endPosition);
+        return (current != null && agreesAgainstRule(current, header))
+                || (successor != null && agreesAgainstRule(successor, header) && hasValidChecksum(successor));
+    }
+
+    private boolean agreesAgainstRule(Header neighbour, Header header) {
+        return neighbour.epoch == header.epoch || !epochs.allows(neighbour.epoch, neighbour.baseOffset);
+    }
+
+    /** Only a batch behind a gap can have too high an offset. */
+    private boolean overlapsSuccessor(Header header) throws IOException {
+        var successor = header.baseOffset > nextOffset ? headerAt(header.endPosition) : null;
+        return successor != null
+                && nextOffset < successor.baseOffset
+                && successor.baseOffset < header.nextOffset
+                && hasValidChecksum(successor);
+    }
+
+    private int nextStart(int position, Header header) throws IOException {
+        int stated = header == null ? file.sizeBytes() : header.endPosition;
+        try {
+            int indexed = segment.offsetIndex().startAtOrAfterPosition(position + 1);
+            return indexed > position ? Math.min(indexed, stated) : stated;
+        } catch (IOException e) {
+            ignoreIfDamage(e);
+            return stated;
+        }
+    }
+
+    private static void ignoreIfDamage(IOException failure) throws IOException {
+        if (!FileDamage.caused(failure)) {
+            throw failure;
+        }
+    }
+
+    public long baseOffset() {
+        return current.baseOffset;
+    }
+
+    /** The offset after the last intact batch so far. */
+    public long nextOffset() {
+        return nextOffset;
+    }
+
+    /** How far the file was read. */
+    public int nextPosition() {
+        return nextPosition;
+    }
+
+    /** The current batch, which is valid until the next call. */
+    public RecordBatch batch() throws IOException {
+        return new RecordBatch().wrap(file.slice(current.position, current.endPosition - current.position), 0);
+    }
+
+    /** What was passed so far. After {@link #near}, a first range may begin too early. */
+    public List<DamagedRange> damage() {
+        return damage;
+    }
+}

@@ -1,0 +1,128 @@
+package io.barnabas.storage.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.producer.ProducerLedger;
+import io.barnabas.storage.segment.Segment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Marks segments of a log as damaged, and puts repaired ones in their place. Only the log's owner uses this class, while
+ * nothing is staged.
+ */
+public final class DamagedSegments {
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedSegments.class);
+
+    private final PartitionLog owner;
+    private final LogState log;
+
+    public DamagedSegments(PartitionLog log) {
+        this.owner = log;
+        this.log = log.state();
+    }
+
+    /**
+     * Refuses reads of these ranges from now on.
+     *
+     * @param truncationsBefore {@link PartitionLog#truncations} when the check began
+     * @return the ranges that were not known. None if the log has changed since, because that may explain them
+     */
+    public List<DamagedRange> mark(Segment segment, List<DamagedRange> found, int truncationsBefore) {
+        if (!isUnchanged(segment, truncationsBefore)) {
+            return List.of();
+        }
+        var news = found.stream().filter(range -> !log.damage.includes(range)).toList();
+        log.takeDamage(log.damage.with(found));
+        log.publish();
+        log.segmentList.markStale();
+        return news;
+    }
+
+    private boolean isUnchanged(Segment segment, int truncationsBefore) {
+        return !log.gone
+                && log.truncations == truncationsBefore
+                && log.chain.all().contains(segment);
+    }
+
+    /** Ends the active segment if it is damaged, because only a closed one can be replaced. */
+    public void rollIfDamaged(long nowMs) throws StorageException {
+        var active = log.chain.active();
+        if (!log.gone && !log.damage.inSegment(active.baseOffset()).isEmpty()) {
+            owner.skipTo(log.chain.nextOffset(), nowMs);
+        }
+    }
+
+    interface Cut {
+        void make() throws StorageException;
+    }
+
+    /** Makes a truncation, which may remove damage. */
+    void cut(Cut truncation) throws StorageException {
+        boolean wasDamaged = !log.damage.isEmpty();
+        truncation.make();
+        if (wasDamaged) {
+            // Otherwise a start would take new records for the damaged ones.
+            log.segmentList.write();
+        }
+    }
+
+    /** The producers of the last snapshot at or before an offset. Any thread may then use the result. */
+    public ProducerLedger producersBefore(long offset, long nowMs) throws StorageException {
+        try {
+            return log.producers.earlier(log.localStartOffset, Math.max(offset, log.localStartOffset), nowMs);
+        } catch (IOException e) {
+            throw log.context.directory().failUnlessOutOfDescriptors("Cannot read the producers of " + owner, e);
+        }
+    }
+
+    /**
+     * Swaps a segment like a compaction. Precondition: the repaired one is durable.
+     *
+     * @param left what is still damaged in it
+     * @param aside a directory for the old file; null if that is deleted
+     * @return false, with nothing replaced, if the log has changed
+     */
+    public boolean replace(
+            Segment old, Segment repaired, List<DamagedRange> left, Path aside, int truncationsBefore, long nowMs)
+            throws StorageException {
+        if (!isUnchanged(old, truncationsBefore) || !log.chain.hasRolled(List.of(old))) {
+            return false;
+        }
+        log.ensureUsable();
+        log.chain.keepRemoved(aside == null ? null : new SegmentChain.Keep(old.baseOffset() - 1, aside));
+        try {
+            var damage = log.damage
+                    .without(range -> range.segmentOffset() == old.baseOffset())
+                    .with(left);
+            return new CompactedSegments(log).swap(List.of(old), repaired, damage, nowMs);
+        } finally {
+            log.chain.keepRemoved(null);
+        }
+    }
+
+    /** Where the first segments end that are missing; the start of the first one if it is not. */
+    public long endOfMissingStart() {
+        long end = log.chain.firstOffset();
+        for (var range : log.damage.ranges()) {
+            if (range.cause() == DamageCause.MISSING_FILE
+                    && range.fromOffset() <= Math.max(end, log.localStartOffset)) {
+                end = Math.max(end, range.endOffset());
+            }
+        }
+        return end;
+    }
+
+    /** Lets this disk's part of the log begin behind these segments. */
+    public void dropMissingStart(long nowMs) throws StorageException {
+        long end = endOfMissingStart();
+        LOG.warn("The segments of {} before offset {} are missing, so its log there begins at that offset", owner, end);
+        owner.advanceHighWatermark(end);
+        owner.deleteSegmentsUpTo(end, nowMs);
+    }
+}

@@ -1,0 +1,203 @@
+package io.barnabas.storage.log;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+
+import io.barnabas.storage.damage.SegmentList;
+import io.barnabas.storage.damage.SegmentList.ListedSegment;
+import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.ForceFailedException;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.segment.SegmentNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link SegmentList} of a log up to date. Segments are added after their flush. Before the log removes or
+ * replaces one, it is taken off the list. So a crash cannot leave a list that raises a false alarm.
+ * Thread-safe.
+ */
+final class SegmentListFile {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentListFile.class);
+
+    private final LogState log;
+    /** Whether the log has changed since the file was written, in another way than by a roll. */
+    private volatile boolean isStale;
+
+    private volatile long listedEndOffset;
+    /** Whether the file has the transaction index of the active segment, as it was then. */
+    private int listedActiveAborts;
+
+    private boolean mayBeSealed;
+    private boolean isChanging;
+
+    /** @param stored what the file has; null if that is not known */
+    SegmentListFile(LogState log, SegmentList stored) {
+        this.log = log;
+        this.mayBeSealed = stored == null || !stored.equals(SegmentList.EMPTY);
+        var view = log.view;
+        this.listedEndOffset = view.active().baseOffset();
+        this.isStale = stored == null || !stored.equals(listOf(view, listedEndOffset, true));
+        this.listedActiveAborts = view.active().transactionIndex().content().entries();
+    }
+
+    /** Whether {@link #write} has anything to do, once the rolled segments are flushed. */
+    boolean isDue(LogView view) {
+        return (isStale
+                        || (view.segmentCount() > 1
+                                && listedEndOffset < view.active().baseOffset()))
+                && !log.context.isCopy();
+    }
+
+    /** Called after the damage of the log has changed. */
+    synchronized void markStale() {
+        isStale = true;
+        log.scheduleFlush();
+    }
+
+    /**
+     * The log's owner calls this before it removes or replaces the segments with these offsets, and {@link #endChange}
+     * afterwards.
+     *
+     * @return false if there is no file descriptor for this, so that the change must wait
+     */
+    synchronized boolean beginChange(long fromOffset, long endOffset) throws StorageException {
+        try {
+            if (mayBeSealed) {
+                unlist(fromOffset, endOffset);
+            }
+            isChanging = true;
+            return true;
+        } catch (IOException e) {
+            if (!DescriptorShortage.caused(e)) {
+                throw log.changeFailed("list the segments of", e);
+            }
+            markStale();
+            return false;
+        }
+    }
+
+    private void unlist(long fromOffset, long endOffset) throws IOException {
+        var view = log.view;
+        var now = listOf(view, Math.min(listedEndOffset, log.flusher.completeUpTo()), false);
+        long first = view.segment(view.segmentOf(fromOffset)).baseOffset();
+        var kept = now.segments().stream()
+                .filter(each -> each.baseOffset() < first || each.baseOffset() >= endOffset)
+                .toList();
+        var disk = log.context.disk();
+        if (!tryToWrite(new SegmentList(kept, now.damage()))) {
+            // This needs no space, and a deletion is what frees some.
+            disk.delete(log.context.path().resolve(SegmentList.SEAL));
+            disk.forceDirectory(log.context.path());
+            mayBeSealed = false;
+        }
+    }
+
+    private boolean tryToWrite(SegmentList list) throws IOException {
+        if (log.context.directory().reserve().refusesAll()) {
+            return false;
+        }
+        try {
+            list.write(log.context.disk(), log.context.path());
+            return true;
+        } catch (IOException e) {
+            if (e instanceof ForceFailedException || DescriptorShortage.caused(e)) {
+                throw e;
+            }
+            LOG.debug("The list of segments of {} is unsealed instead", log.partition(), e);
+            return false;
+        }
+    }
+
+    synchronized void endChange() {
+        isChanging = false;
+        markStale();
+    }
+
+    /** Writes the file if that is due. During a change of the segments, it stays due. */
+    void write() throws StorageException {
+        if (isDue(log.view)) {
+            write(false);
+        }
+    }
+
+    /** Like {@link #write}, for a log that has been flushed for the last time. */
+    void writeLast() throws StorageException {
+        write(true);
+    }
+
+    private void write(boolean isLast) throws StorageException {
+        // The flusher knows whether the path is still that of this log.
+        synchronized (log.flusher) {
+            synchronized (this) {
+                var view = log.view;
+                boolean hasNewAborts = isLast
+                        && !log.context.isCopy()
+                        && listedActiveAborts
+                                != view.active().transactionIndex().content().entries();
+                if (!isChanging && !log.flusher.hasLeft() && (isDue(view) || hasNewAborts)) {
+                    replace(view, isLast);
+                }
+            }
+        }
+    }
+
+    private void replace(LogView view, boolean isLast) throws StorageException {
+        var directory = log.context.directory();
+        directory.ensureOnline();
+        long endOffset = log.flusher.completeUpTo();
+        var list = listOf(view, endOffset, isLast);
+        var disk = directory.disk();
+        var path = log.context.path();
+        try {
+            if (list.equals(SegmentList.EMPTY)) {
+                if (disk.delete(path.resolve(SegmentList.FILE))) {
+                    disk.forceDirectory(path);
+                }
+                disk.delete(path.resolve(SegmentList.SEAL));
+            } else {
+                forceSnapshotAfter(list, view);
+                list.write(disk, path);
+                mayBeSealed = true;
+                if (!disk.exists(path.resolve(SegmentList.SEAL))) {
+                    disk.write(path.resolve(SegmentList.SEAL), new byte[0]);
+                    disk.forceDirectory(path);
+                }
+            }
+        } catch (IOException e) {
+            throw directory.failUnlessFull("Cannot list the segments of " + log.partition(), e);
+        }
+        isStale = false;
+        listedEndOffset = Math.min(endOffset, view.active().baseOffset());
+        listedActiveAborts = isLast ? view.active().transactionIndex().content().entries() : 0;
+    }
+
+    /** Otherwise a start after a power loss would read the listed segments for their producers, damaged or not. */
+    private void forceSnapshotAfter(SegmentList list, LogView view) throws IOException {
+        long closed = list.segments().stream()
+                .filter(each -> each.sizeBytes() != SegmentList.GROWING)
+                .count();
+        long offset = view.segment((int) closed).baseOffset();
+        var file = log.context.path().resolve(SegmentNames.name(offset, SegmentNames.SNAPSHOT));
+        if (offset > listedEndOffset) {
+            try (var channel = log.context.disk().open(file)) {
+                Disk.force(channel);
+            } catch (NoSuchFileException e) {
+                LOG.debug("{} has no snapshot at offset {}", log.partition(), offset, e);
+            }
+        }
+    }
+
+    private static SegmentList listOf(LogView view, long endOffset, boolean withActive) {
+        var segments = new ArrayList<ListedSegment>(0);
+        for (int i = 0; i + 1 < view.segmentCount() && view.endOffset(i) <= endOffset; i++) {
+            segments.add(ListedSegment.of(view.segment(i), view.sizeBytes(i)));
+        }
+        if (withActive && !view.active().transactionIndex().isEmpty()) {
+            segments.add(ListedSegment.of(view.active(), SegmentList.GROWING));
+        }
+        return new SegmentList(segments, view.damage());
+    }
+}

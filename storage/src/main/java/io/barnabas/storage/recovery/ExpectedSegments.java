@@ -1,0 +1,172 @@
+package io.barnabas.storage.recovery;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.storage.checkpoint.DamagedFileException;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.SegmentList;
+import io.barnabas.storage.damage.SegmentList.ListedSegment;
+import io.barnabas.storage.damage.WholeBatches;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.segment.Segment;
+import io.barnabas.storage.segment.SegmentNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares the files of a log with its {@link SegmentList}, while the log is loaded. */
+final class ExpectedSegments {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
+
+    private final LogDirectory logDirectory;
+    private final Path directory;
+    private final SegmentList list;
+    private final Map<Long, ListedSegment> closed = new HashMap<>();
+    private final Set<Long> missing = new HashSet<>();
+    private final List<DamagedRange> found = new ArrayList<>();
+    /** Whether the file is as it should be for these segments, and has its seal. */
+    private final boolean isUpToDate;
+
+    private final boolean cleanShutdown;
+
+    ExpectedSegments(LogDirectory logDirectory, Path directory, Set<String> names, boolean cleanShutdown)
+            throws IOException {
+        this.logDirectory = logDirectory;
+        this.directory = directory;
+        this.cleanShutdown = cleanShutdown;
+        boolean exists = names.contains(SegmentList.FILE);
+        boolean isSealed = names.contains(SegmentList.SEAL);
+        var stored = exists ? read() : SegmentList.EMPTY;
+        // On a full disk, operators delete all files that end like the seal.
+        list = isSealed || (cleanShutdown && logDirectory.hadListsAtShutdown()) ? stored : stored.withoutSegments();
+        isUpToDate = exists ? isSealed && !stored.equals(SegmentList.EMPTY) : !isSealed;
+        list.segments().stream()
+                .filter(each -> each.sizeBytes() != SegmentList.GROWING)
+                .forEach(each -> closed.put(each.baseOffset(), each));
+    }
+
+    private SegmentList read() throws IOException {
+        try {
+            return SegmentList.read(logDirectory.disk(), directory);
+        } catch (DamagedFileException e) {
+            LOG.warn("{}; missing segments of this log cannot be noticed in this start", e.getMessage());
+            return SegmentList.EMPTY;
+        }
+    }
+
+    /**
+     * Creates an empty segment for each missing one, so that the log keeps its start and its later segments. A log that
+     * has lost its last segments is only shorter, and its leader sends them again.
+     */
+    void standInForMissing(Set<String> names, long logStartOffset) throws IOException {
+        var expected = new TreeSet<>(closed.keySet());
+        list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
+        if (expected.isEmpty()) {
+            return;
+        }
+        var present = new TreeSet<Long>();
+        names.forEach(name -> SegmentNames.baseOffset(name, SegmentNames.LOG).ifPresent(present::add));
+        var all = new TreeSet<>(present);
+        all.addAll(expected);
+        for (long base : expected) {
+            if (!present.contains(base) && present.higher(base) != null && all.higher(base) > logStartOffset) {
+                standIn(base, names);
+            }
+        }
+    }
+
+    private void standIn(long base, Set<String> names) throws IOException {
+        logDirectory.beginWriting();
+        var disk = logDirectory.disk();
+        var aborts = SegmentNames.name(base, SegmentNames.TXN_INDEX);
+        disk.delete(directory.resolve(aborts));
+        names.remove(aborts);
+        for (var suffix : List.of(SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.LOG)) {
+            disk.write(directory.resolve(SegmentNames.name(base, suffix)), new byte[0]);
+            names.add(SegmentNames.name(base, suffix));
+        }
+        missing.add(base);
+    }
+
+    /** Whether a segment was complete on stable storage, so that a crash does not explain any flaw in it. */
+    boolean wasComplete(long base) {
+        return closed.containsKey(base) || !list.damage().inSegment(base).isEmpty();
+    }
+
+    /** False if the transaction index of a segment is not the listed one. Precondition: it was found to be sane. */
+    boolean mayHaveAllAborts(Segment segment) {
+        var listed = listed(segment.baseOffset());
+        return listed == null || listed.equals(ListedSegment.of(segment, listed.sizeBytes()));
+    }
+
+    /** Null if the segment is not listed. The active one may have changed since, unless the log was closed. */
+    private ListedSegment listed(long base) {
+        var last = list.segments().isEmpty()
+                ? null
+                : list.segments().get(list.segments().size() - 1);
+        return closed.getOrDefault(base, cleanShutdown && last != null && last.baseOffset() == base ? last : null);
+    }
+
+    /**
+     * Notes what a closed segment lacks.
+     *
+     * @param isReindexed whether its indexes were rebuilt
+     * @param hasBadBytes whether that has stopped before the end of the file
+     */
+    void check(Segment segment, long nextBase, boolean isReindexed, boolean hasBadBytes, Set<String> names)
+            throws IOException {
+        long base = segment.baseOffset();
+        var listed = closed.get(base);
+        long sizeBytes = Math.max(segment.sizeBytes(), listed == null ? 0 : listed.sizeBytes());
+        if (missing.contains(base) && (listed == null || sizeBytes > 0)) {
+            found.add(new DamagedRange(base, base, nextBase, DamagedRange.NO_POSITION, DamageCause.MISSING_FILE));
+        } else if (hasBadBytes || sizeBytes > segment.sizeBytes()) {
+            found.addAll(damageOf(new WholeBatches.Extent(segment, sizeBytes, nextBase)));
+        }
+        boolean mayHaveHadAborts = listed == null
+                ? missing.contains(base) || names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX))
+                : listed.aborts() > 0;
+        // The start cannot fill the index of a damaged log, because it might miss markers.
+        boolean isDamaged = !found.isEmpty() || !list.damage().isEmpty();
+        if ((isReindexed || missing.contains(base)) && mayHaveHadAborts && isDamaged) {
+            found.add(DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX));
+        }
+    }
+
+    private static List<DamagedRange> damageOf(WholeBatches.Extent extent) throws IOException {
+        var channel = extent.segment().log().acquire();
+        try {
+            var batches = new WholeBatches(extent, channel::read, channel.size(), WholeBatches.EpochRule.ANY);
+            while (batches.next()) {}
+            return batches.damage();
+        } finally {
+            extent.segment().log().release();
+        }
+    }
+
+    /** The known and the new damage of the segments that the log has kept. */
+    LogDamage damage(List<Segment> segments, long nextOffset) {
+        if (found.isEmpty() && list.damage().isEmpty()) {
+            return LogDamage.NONE;
+        }
+        var bases = segments.stream().map(Segment::baseOffset).toList();
+        return list.damage()
+                .with(found)
+                .without(range -> !bases.contains(range.segmentOffset()))
+                .below(nextOffset);
+    }
+
+    /** What the file has; null if it must be written in any case. */
+    SegmentList stored() {
+        return isUpToDate ? list : null;
+    }
+}

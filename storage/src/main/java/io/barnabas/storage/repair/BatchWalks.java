@@ -1,0 +1,74 @@
+package io.barnabas.storage.repair;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+
+import io.barnabas.storage.damage.WholeBatches;
+import io.barnabas.storage.damage.WholeBatches.Extent;
+import io.barnabas.storage.file.UncachedReads;
+import io.barnabas.storage.log.PartitionLog;
+
+/**
+ * Opens the segments of one log for {@link WholeBatches}.
+ *
+ * @param checksEpochs false for a log without other replicas. A wrong leader epoch harms only followers
+ */
+public record BatchWalks(PartitionLog log, boolean checksEpochs) {
+    /** A walk through one segment, which holds a lease of its file. */
+    record Walk(WholeBatches batches, Closeable file) implements Closeable {
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+    }
+
+    /** A file that is missing reads as an empty one. */
+    Walk open(Extent extent) throws IOException {
+        return open(extent, Optional.empty());
+    }
+
+    Walk open(Extent extent, Optional<UncachedReads> uncached) throws IOException {
+        var file = extent.segment().log();
+        WholeBatches.EpochRule epochs = checksEpochs ? this::allows : WholeBatches.EpochRule.ANY;
+        try {
+            var channel = file.acquire();
+            try {
+                long fileBytes = channel.size();
+                var direct = uncached.flatMap(
+                        reads -> reads.open(file, log.directory().directReadBlocks()));
+                WholeBatches.Reads reads = direct.isPresent() ? direct.get()::read : channel::read;
+                return new Walk(new WholeBatches(extent, reads, fileBytes, epochs), () -> {
+                    file.release();
+                    if (direct.isPresent()) {
+                        direct.get().close();
+                    }
+                });
+            } catch (IOException | RuntimeException e) {
+                file.release();
+                throw e;
+            }
+        } catch (NoSuchFileException e) {
+            if (!log.isDamage(e)) {
+                throw e;
+            }
+            return new Walk(new WholeBatches(extent, (target, position) -> -1, 0, epochs), () -> {});
+        }
+    }
+
+    /**
+     * Whether the log's leader epochs fit a batch. A log that was copied after a compaction may have learned too late of
+     * the next epoch, and the batches of another cluster may have none.
+     */
+    boolean allows(int epoch, long offset) {
+        int known = log.epochAt(offset).orElse(-1);
+        return known < 0
+                || epoch == known
+                || epoch == -1
+                || (epoch > known
+                        && epoch
+                                <= log.epochAt(log.endOffsetForEpoch(known).endOffset())
+                                        .orElse(known));
+    }
+}

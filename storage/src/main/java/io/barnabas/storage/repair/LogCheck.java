@@ -1,0 +1,221 @@
+package io.barnabas.storage.repair;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.WholeBatches.Extent;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.file.UncachedReads;
+import io.barnabas.storage.log.DamagedSegments;
+import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.segment.Segment;
+
+/**
+ * Looks for damage in a log, as it is at one moment. It changes nothing until {@link #mark}. Its methods wait for the disk.
+ * For one thread at a time.
+ */
+public final class LogCheck {
+    private final BatchWalks walks;
+    private final PartitionLog log;
+    private final Optional<UncachedReads> uncached;
+    private final int truncations;
+    private final LogView view;
+    private final Map<Segment, List<DamagedRange>> found = new LinkedHashMap<>();
+    private long readBytes;
+
+    /**
+     * Takes the view of the log that it will check.
+     *
+     * @param uncached empty to see what readers see
+     */
+    public LogCheck(BatchWalks walks, Optional<UncachedReads> uncached) {
+        this.walks = walks;
+        this.log = walks.log();
+        this.uncached = uncached;
+        // Before the view, so that each later truncation shows.
+        this.truncations = log.truncations();
+        this.view = log.view();
+    }
+
+    public LogView view() {
+        return view;
+    }
+
+    public long readBytes() {
+        return readBytes;
+    }
+
+    public boolean hasFound() {
+        return !found.isEmpty();
+    }
+
+    /** Checks the names and sizes of all files, and the indexes. It reads the batches only where these are wrong. */
+    public void checkFiles() throws StorageException {
+        for (var segment : view.segments()) {
+            var extent = view.extentAt(segment.baseOffset());
+            guarded(() -> checkFiles(extent));
+        }
+    }
+
+    /** Reads the whole segment that has an offset. */
+    public void checkSegment(long offset) throws StorageException {
+        var extent = view.extentAt(offset);
+        guarded(() -> checkBatches(extent));
+    }
+
+    /**
+     * Checks about so many bytes from an offset on, within its segment.
+     *
+     * @return the offset at which to go on
+     */
+    public long checkSome(long offset, int maxBytes) throws StorageException {
+        var extent = view.extentAt(offset);
+        var next = new long[] {extent.endOffset()};
+        guarded(() -> {
+            if (offset <= extent.segment().baseOffset()) {
+                checkFiles(extent);
+            }
+            next[0] = walk(extent, offset, maxBytes);
+        });
+        return next[0];
+    }
+
+    private long walk(Extent extent, long offset, int maxBytes) throws IOException {
+        if (extent.sizeBytes() == 0) {
+            return extent.endOffset();
+        }
+        try (var walk = walks.open(extent, uncached)) {
+            var batches = walk.batches().near(offset);
+            int start = batches.nextPosition();
+            boolean hasMore = batches.next();
+            while (hasMore && batches.nextOffset() <= offset) {
+                hasMore = batches.next();
+            }
+            // With a sparse index, most of the work would otherwise be spent on getting here.
+            long end = start + Math.max(maxBytes, 2L * (batches.nextPosition() - start));
+            while (hasMore && batches.nextPosition() < end) {
+                hasMore = batches.next();
+            }
+            readBytes += batches.nextPosition() - start;
+            if (batches.damage().isEmpty()) {
+                return hasMore ? batches.nextOffset() : extent.endOffset();
+            }
+        }
+        // Only a walk from the start knows exactly which offsets are affected.
+        checkBatches(extent);
+        return extent.endOffset();
+    }
+
+    private void checkBatches(Extent extent) throws IOException {
+        if (extent.sizeBytes() == 0) {
+            return;
+        }
+        var segment = extent.segment();
+        try (var walk = walks.open(extent, uncached)) {
+            while (walk.batches().next()) {}
+            readBytes += walk.batches().nextPosition();
+            boolean isMissing = !segment.log().exists();
+            for (var range : walk.batches().damage()) {
+                var cause = isMissing ? DamageCause.MISSING_FILE : range.cause();
+                add(
+                        segment,
+                        new DamagedRange(
+                                range.segmentOffset(), range.fromOffset(), range.endOffset(), range.position(), cause));
+            }
+        }
+    }
+
+    private void checkFiles(Extent extent) throws IOException {
+        var segment = extent.segment();
+        boolean isClosed = segment != view.active();
+        if (!isClosed && extent.sizeBytes() == 0) {
+            return;
+        }
+        var disk = log.directory().disk();
+        if (!segment.log().exists()) {
+            add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.MISSING_FILE));
+            checkBatches(extent);
+        } else if (fails(() -> ensure(disk.sizeBytes(segment.log().path()) >= extent.sizeBytes()))) {
+            checkBatches(extent);
+        }
+        // Damaged batches make a sound index look wrong.
+        boolean misfits = isClosed
+                && segment.hasWrongIndex()
+                && !found.containsKey(segment)
+                && view.damage().inSegment(segment.baseOffset()).isEmpty();
+        if (misfits) {
+            checkBatches(extent);
+        }
+        if ((misfits && !found.containsKey(segment)) || fails(() -> probeIndexes(segment, isClosed))) {
+            add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.INDEX));
+        }
+        var aborts = segment.transactionIndex();
+        if (!aborts.isEmpty()
+                && fails(() -> ensure(!aborts.all().isEmpty() && aborts.file().exists()))) {
+            add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.TRANSACTION_INDEX));
+        }
+    }
+
+    private static void probeIndexes(Segment segment, boolean isClosed) throws IOException {
+        segment.offsetIndex().probeFile();
+        segment.timeIndex().probeFile();
+        ensure(!isClosed
+                || (segment.offsetIndex().file().exists()
+                        && segment.timeIndex().file().exists()));
+    }
+
+    private static void ensure(boolean holds) {
+        if (!holds) {
+            throw new CorruptRecordsException("A file is missing or too short");
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private boolean fails(Step step) throws IOException {
+        try {
+            step.run();
+            return false;
+        } catch (CorruptRecordsException e) {
+            return true;
+        } catch (IOException e) {
+            if (log.isDamage(e)) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    /** A file that is cut during the check is found by the next one. */
+    private void guarded(Step step) throws StorageException {
+        log.directory().ensureOnline();
+        try {
+            fails(step);
+        } catch (IOException e) {
+            if (!log.isGone() && log.truncations() == truncations && view.sameFiles(log.view())) {
+                throw log.directory().failUnlessOutOfDescriptors("Cannot check " + log.partition(), e);
+            }
+        }
+    }
+
+    private void add(Segment segment, DamagedRange range) {
+        found.computeIfAbsent(segment, first -> new ArrayList<>()).add(range);
+    }
+
+    /** Has the log refuse reads of what was found, and returns what is new of that. For its owner, while nothing is staged. */
+    public List<DamagedRange> mark() {
+        var news = new ArrayList<DamagedRange>();
+        found.forEach((segment, ranges) -> news.addAll(new DamagedSegments(log).mark(segment, ranges, truncations)));
+        return news.stream().distinct().toList();
+    }
+}
