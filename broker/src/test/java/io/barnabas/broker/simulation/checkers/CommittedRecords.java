@@ -27,6 +27,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.storage.damage.DamagedRangeException;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
 
@@ -313,8 +314,8 @@ public final class CommittedRecords {
                 found.copyTo(buffer);
             }
             return buffer.flip();
-        } catch (IOException e) {
-            // The disk has failed, or the process is dying.
+        } catch (IOException | DamagedRangeException e) {
+            // The disk has failed, the process is dying, or an injured replica waits for its repair.
             return ByteBuffer.allocate(0);
         }
     }

@@ -143,7 +143,8 @@ public final class MetadataPromises {
                                     .cluster()
                                     .broker(member)
                                     .epoch()
-                    && cluster.machine(member).hasStoppedCleanly()) {
+                    && cluster.machine(member).hasStoppedCleanly()
+                    && !cluster.machine(member).node().hasFailingDisk()) {
                 throw new AssertionError(id + " has dropped broker " + member + " from its ELR after a clean restart");
             }
         }
