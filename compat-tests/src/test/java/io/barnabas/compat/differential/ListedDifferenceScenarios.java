@@ -27,8 +27,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Differences that docs/reference/compatibility.md lists. Each product must behave as the list says, so that an entry cannot
- * outlive its reason. All else goes into the transcript.
+ * Differences that docs/reference/compatibility.md and docs/internals/differences.md list. Each product must behave as they say,
+ * so that an entry cannot outlive its reason. All else goes into the transcript.
  */
 final class ListedDifferenceScenarios {
     private static final String SHARE_VERSION = "share.version";

@@ -71,7 +71,7 @@ public final class Session implements AutoCloseable {
         return transcript;
     }
 
-    /** Chooses what to expect where docs/reference/compatibility.md lists a difference. */
+    /** Chooses what to expect where the docs list a difference. */
     <T> T expected(T ofKafka, T ofBarnabas) {
         return product == Product.APACHE_KAFKA ? ofKafka : ofBarnabas;
     }

@@ -107,7 +107,7 @@ final class TelemetryScenarios {
         session.call(push, 0);
     }
 
-    /** A push that is too large only when unpacked is left out: docs/reference/compatibility.md lists the difference. */
+    /** A push that is too large only when unpacked is left out: docs/internals/differences.md lists the difference. */
     private static void payloads(Session session) throws IOException {
         var data = MetricsData.newBuilder()
                 .addResourceMetrics(ResourceMetrics.newBuilder()

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class MetricsDocTest {
-    private static final Path FILE = Path.of("../docs/reference/metrics.md");
+    private static final Path FILE = Path.of("../docs/internals/omitted-mbeans.md");
     private static final String START = "<!-- omitted -->\n";
     private static final String END = "<!-- /omitted -->";
 

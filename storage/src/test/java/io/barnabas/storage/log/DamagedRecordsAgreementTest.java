@@ -32,7 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Appends batches with damaged records inside valid frames of each codec to our log and to Apache Kafka's. Both must
- * return the same error, or store the same. The differences in docs/reference/compatibility.md are in {@link #expected}.
+ * return the same error, or store the same. The differences that the docs list are in {@link #expected}.
  *
  * <p>{@code -Dseeds=N} tries N batches for each codec and topic, and {@code -Dseed=N} repeats one.
  */
