@@ -33,12 +33,19 @@ public final class Guide implements AutoCloseable {
 
     /** @param localize replaces what the reader would replace */
     public Guide(String page, Path folder, UnaryOperator<String> localize) throws IOException {
+        this(
+                BLOCK.matcher(Files.readString(
+                                Build.SOURCES.resolve("docs/guides").resolve(page)))
+                        .results()
+                        .map(block -> localize.apply(block.group(1)))
+                        .toList(),
+                folder);
+    }
+
+    /** @param blocks each ends with a line break */
+    public Guide(List<String> blocks, Path folder) throws IOException {
         this.folder = folder;
-        blocks = BLOCK.matcher(
-                        Files.readString(Build.SOURCES.resolve("docs/guides").resolve(page)))
-                .results()
-                .map(block -> localize.apply(block.group(1)))
-                .toList();
+        this.blocks = blocks;
         var script = new StringBuilder("""
                 set -e -o pipefail
                 trap 'kill $(jobs -p) 2>/dev/null || :' EXIT
@@ -106,9 +113,13 @@ public final class Guide implements AutoCloseable {
         return text;
     }
 
+    public void assertAllHaveRun() {
+        assertEquals(blocks.size(), current + 1, "blocks that have run");
+    }
+
     /** Checks that no block is left, and that the command in the background ends well by itself. */
     public void assertComplete() {
-        assertEquals(blocks.size(), current + 1, "blocks that have run");
+        assertAllHaveRun();
         Side.await("the shell ends", () -> !shell.isAlive());
         assertEquals(0, shell.exitValue());
     }

@@ -52,6 +52,11 @@ public final class KafkaJs {
         }
     }
 
+    /** The folder {@code node_modules} with the package. */
+    public static Path modules() {
+        return HOME.resolve("node_modules");
+    }
+
     /** The command line of a group member. */
     static List<String> member(String bootstrapServers, String group, String topic) {
         return command("member.js", bootstrapServers, group, topic);

@@ -46,6 +46,7 @@ class VersionIT {
     void theChartTheCommandAndTheManualHaveTheNumber() throws IOException {
         assertEquals(List.of(version, version), values("config/helm/Chart.yaml", "(?m)^(?:appV|v)ersion: (.*)"));
         assertEquals(List.of(version), values("docs/reference/junit.md", "<version>(.*)</version>"));
+        assertEquals(List.of(version), values("docs/reference/junit.md", "barnabas-junit:([^\"]*)"));
         assertEquals(List.of(version), values("docs/guides/test.md", "barnabas-junit:([^`]*)"));
         var barnabas = Build.in(Build.SOURCES).distribution().resolve("bin/barnabas");
         var printed = TestProcesses.succeed(barnabas.toString(), "version");

@@ -48,6 +48,14 @@ public enum StockClient {
 
     /** The command for a script with Confluent's Python client, which contains librdkafka. */
     public static ProcessBuilder python(String script) throws IOException {
+        return new ProcessBuilder(
+                pythonInterpreter().toString(),
+                "-Xutf8",
+                PYTHON_SCRIPTS.resolve(script).toString());
+    }
+
+    /** Skips the test if micromamba is missing. */
+    public static Path pythonInterpreter() throws IOException {
         var environment = Path.of("target/python").toAbsolutePath();
         install(
                 PYTHON_SCRIPTS.resolve("environment.yml"),
@@ -63,10 +71,7 @@ public enum StockClient {
                 "environment.yml",
                 "-p",
                 environment.toString());
-        return new ProcessBuilder(
-                environment.resolve("bin/python").toString(),
-                "-Xutf8",
-                PYTHON_SCRIPTS.resolve(script).toString());
+        return environment.resolve("bin/python");
     }
 
     /** A copy of the list of packages marks a finished installation. Tests in other JVMs wait for it. */

@@ -48,13 +48,16 @@ public enum ConnectProgram {
         return ChildProcess.start(folder, name, null, command);
     }
 
-    /** The other libraries, such as the web server, are those of this class path. */
     private static String classPath() throws IOException {
+        return jars().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** The other libraries, such as the web server, are those of this class path. */
+    public static List<Path> jars() throws IOException {
         try (var jars = Files.list(JARS)) {
             var libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                     .filter(entry -> entry.endsWith(".jar") && !entry.contains(KAFKAS_FOLDER));
-            return Stream.concat(jars.sorted().map(Path::toString), libraries)
-                    .collect(Collectors.joining(File.pathSeparator));
+            return Stream.concat(jars.sorted(), libraries.map(Path::of)).toList();
         }
     }
 }
