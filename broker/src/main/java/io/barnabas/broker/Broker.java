@@ -198,6 +198,7 @@ public final class Broker implements AutoCloseable {
         crowded.ifPresent(LOG::warn);
         broker.openLogs(identity, this::onFatalDiskFailure);
         startControlPlane(controllers, identity, telemetry);
+        broker.reportDamageOf(controllers);
         var heapUse = parts.add(new MetadataHeapUse(config.nodeId(), heap, broker.stateBudget()));
         controllers.metadata().listen(heapUse);
         telemetry.gauge(

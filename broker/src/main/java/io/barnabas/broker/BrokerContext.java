@@ -1,5 +1,6 @@
 package io.barnabas.broker;
 
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -9,6 +10,7 @@ import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.quorum.MetadataDamage;
 import io.barnabas.storage.runtime.StateBudget;
 
 /**
@@ -24,6 +26,7 @@ record BrokerContext(
         Telemetry telemetry,
         StateBudget stateBudget,
         Supplier<MetadataImage> image,
+        Supplier<List<MetadataDamage>> metadataDamage,
         ControllerChannel controller,
         Peers peers,
         LongSupplier brokerEpoch) {}

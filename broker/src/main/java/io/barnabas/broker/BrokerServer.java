@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.CatchUp;
@@ -50,6 +51,7 @@ import io.barnabas.broker.web.Site;
 import io.barnabas.broker.web.WebPageEntrance;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.quorum.MetadataDamage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.runtime.StateBudget;
@@ -83,6 +85,8 @@ public final class BrokerServer implements AutoCloseable {
     /** Whether the operator has given up the metadata that the logs have followed. */
     private boolean abandons;
 
+    private Supplier<List<MetadataDamage>> metadataDamage = List::of;
+
     // Set by join().
     private LogStore logs;
     private volatile BrokerLifecycle lifecycle;
@@ -104,6 +108,11 @@ public final class BrokerServer implements AutoCloseable {
         this.environment = environment;
         this.telemetry = telemetry;
         this.authorizer = authorizer;
+    }
+
+    /** Has this broker report the damage of its node's controller with its own. Call this before {@link #join}. */
+    void reportDamageOf(ControlPlane controllers) {
+        metadataDamage = controllers::damage;
     }
 
     StateBudget stateBudget() {
@@ -156,6 +165,7 @@ public final class BrokerServer implements AutoCloseable {
                 telemetry,
                 stateBudget,
                 metadata::image,
+                metadataDamage,
                 controller,
                 peers,
                 () -> lifecycle.epoch());

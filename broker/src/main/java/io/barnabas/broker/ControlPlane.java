@@ -1,12 +1,14 @@
 package io.barnabas.broker;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.metadata.controller.CommittedMetadata;
+import io.barnabas.metadata.quorum.MetadataDamage;
 
 /**
  * How a node takes part in the metadata of the cluster: as a controller ({@link ControllerServer}), or as a client of
@@ -33,6 +35,11 @@ interface ControlPlane extends AutoCloseable {
 
     /** The committed metadata, as far as this node knows it. */
     CommittedMetadata metadata();
+
+    /** The damage in this node's files of the quorum, and its recent repairs. Any thread, after {@link #start}. */
+    default List<MetadataDamage> damage() {
+        return List.of();
+    }
 
     /** Sends requests to the active controller. */
     ControllerChannel channel();

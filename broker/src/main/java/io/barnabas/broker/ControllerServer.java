@@ -10,6 +10,7 @@ import java.util.SortedMap;
 
 import io.barnabas.broker.admin.ControllerMetrics;
 import io.barnabas.broker.admin.ControllerTimes;
+import io.barnabas.broker.admin.DamageReports;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.admin.QuorumProgress;
@@ -62,6 +63,7 @@ import io.barnabas.broker.web.WebPageEntrance;
 import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.image.MetadataHistory;
+import io.barnabas.metadata.quorum.MetadataDamage;
 import io.barnabas.metadata.quorum.RaftTransport;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
@@ -202,6 +204,9 @@ final class ControllerServer implements ControlPlane {
         network.serve(handlers, new FailureLog(), telemetry);
         node.start();
         telemetry.declare(QuorumProgress.of(node, config.nodeId(), Clock.SYSTEM::nanoTime));
+        if (!config.isBroker()) {
+            DamageReports.registerMetricsOfController(telemetry, this::damage);
+        }
         security.started();
         if (first != null) {
             var log = node.quorum().describe();
@@ -353,6 +358,11 @@ final class ControllerServer implements ControlPlane {
     @Override
     public CommittedMetadata metadata() {
         return node.metadata();
+    }
+
+    @Override
+    public List<MetadataDamage> damage() {
+        return node.quorum().damage();
     }
 
     @Override

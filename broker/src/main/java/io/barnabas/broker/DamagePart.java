@@ -49,7 +49,7 @@ final class DamagePart implements BrokerPart {
                         .map(directory ->
                                 started.add(new LogScan(directory, partitions, repairs, pace, threads, timer, scanned)))
                         .toList();
-        reports = new DamageReports(repairs, scans, logs.clock());
+        reports = new DamageReports(repairs, scans, context.metadataDamage(), logs.clock());
         context.telemetry().healthSource(reports::addTo);
     }
 

@@ -69,6 +69,7 @@ class RestartIT {
         var vote = logDir.resolve("__cluster_metadata-1").resolve("vote");
         var content = Files.readAllBytes(vote);
         Files.delete(vote);
+        Files.delete(vote.resolveSibling("vote-copy"));
         assertThrows(BrokerStartException.class, () -> TestBroker.start(logDir));
         Files.write(vote, content);
         var identity = logDir.resolve("meta.properties");

@@ -1,6 +1,8 @@
 package io.barnabas.broker.admin;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.repair.DamageEvent;
@@ -8,29 +10,46 @@ import io.barnabas.broker.repair.LogRepairs;
 import io.barnabas.broker.repair.LogScan;
 import io.barnabas.broker.telemetry.Family;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.metadata.quorum.MetadataDamage;
+import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.damage.RepairState;
 import io.barnabas.protocol.message.NodeReportResponse.DamageReport;
 import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 import io.barnabas.storage.runtime.Clock;
 
-/** Tells the metrics and the doctor of damaged logs, their repairs and the scan. Any thread. */
-public record DamageReports(LogRepairs repairs, List<LogScan> scans, Clock clock) {
+/** Tells the metrics and the doctor of damaged logs and metadata, their repairs and the scan. Any thread. */
+public record DamageReports(
+        LogRepairs repairs, List<LogScan> scans, Supplier<List<MetadataDamage>> metadata, Clock clock) {
     private static final int MAX_NAMED = 1_000;
+    /** The metadata is reported under the name of its folder, {@code __cluster_metadata-1}. */
+    private static final String METADATA_TOPIC = "__cluster_metadata";
 
     public void registerMetrics(Telemetry telemetry) {
         telemetry.source(this::families);
     }
 
-    private List<Family> families() {
-        var events = repairs.events();
+    /** For a node without a broker. */
+    public static void registerMetricsOfController(Telemetry telemetry, Supplier<List<MetadataDamage>> metadata) {
+        telemetry.source(() -> List.of(ranges(metadata.get().stream().map(DamageReports::stateOf))));
+    }
+
+    private static RepairState stateOf(MetadataDamage damage) {
+        return damage.isRepaired() ? RepairState.REPAIRED : RepairState.WAITING;
+    }
+
+    private static Family ranges(Stream<RepairState> states) {
+        var all = states.toList();
         var ranges = Family.gauge(
                 "barnabas_damaged_ranges", "Damage in the logs, and that which has ended in the last 7 days", "state");
         Stream.of(RepairState.values())
-                .forEach(state -> ranges.add(
-                        (double) events.stream()
-                                .filter(event -> event.state() == state)
-                                .count(),
-                        state.id()));
+                .forEach(state -> ranges.add((double) Collections.frequency(all, state), state.id()));
+        return ranges;
+    }
+
+    private List<Family> families() {
+        var ranges = ranges(Stream.concat(
+                metadata.get().stream().map(DamageReports::stateOf),
+                repairs.events().stream().map(DamageEvent::state)));
         var ended = Family.gauge(
                 "barnabas_log_scan_ended_timestamp_seconds", "When the scan last ended a pass", "logDirectory");
         scans.forEach(scan ->
@@ -39,8 +58,27 @@ public record DamageReports(LogRepairs repairs, List<LogScan> scans, Clock clock
     }
 
     public void addTo(NodeHealth health) {
-        health.damage(
-                repairs.events().stream().limit(MAX_NAMED).map(this::report).toList());
+        var all = Stream.concat(
+                metadata.get().stream().map(this::report),
+                repairs.events().stream().map(this::report));
+        health.damage(all.limit(MAX_NAMED).toList());
+    }
+
+    private DamageReport report(MetadataDamage damage) {
+        var cause =
+                switch (damage.kind()) {
+                    case CHANGED_BYTES -> DamageCause.CHANGED_BYTES;
+                    case CUT_SHORT -> DamageCause.CUT_SHORT;
+                    case MISSING_FILE -> DamageCause.MISSING_FILE;
+                };
+        return new DamageReport()
+                .topicName(METADATA_TOPIC)
+                .partition(1)
+                .file(damage.file().toAbsolutePath().toString())
+                .cause(cause.id())
+                .state(stateOf(damage).id())
+                .sentence(damage.obstacle())
+                .ageMs(Math.max(0, clock.nowMs() - damage.sinceMs()));
     }
 
     private DamageReport report(DamageEvent event) {

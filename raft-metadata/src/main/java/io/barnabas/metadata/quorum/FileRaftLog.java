@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -16,8 +17,10 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.barnabas.metadata.quorum.MetadataDamage.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +42,13 @@ final class FileRaftLog implements LogStorage {
     private final Path directory;
     private final MetadataSpace space;
     private final long segmentBytes;
+    private final Watcher watcher;
     /** Held during each change, and taken before the lock of this object. */
     private final Object changing = new Object();
 
     private final TreeMap<Long, RaftSegment> segments = new TreeMap<>();
     private LogEntryEncoder encoder;
-    private LogEntryDecoder decoder;
+    private LogEntryDecoder decoder = LogEntryV2CodecFactory.getInstance().decoder();
     /** JRaft's record of the voters, taken from the log and the snapshot. */
     private ConfigurationManager configurations;
     /**
@@ -59,8 +63,25 @@ final class FileRaftLog implements LogStorage {
     /** Guarded by {@link #changing}. */
     private boolean closing;
 
-    /** @param segmentBytes a new segment begins when the last one has reached this size, at the latest */
+    /** Hears of changes of the log's end, one at a time, and of damage. */
+    interface Watcher {
+        /** The entry is on the disk, and not acknowledged yet. */
+        default void appended(LogId last) {}
+
+        /** The entries after this one are about to be removed. */
+        default void truncates(long lastIndexKept) throws IOException {}
+
+        /** A reader needs an entry that is damaged. Called once, under the lock of the readers. */
+        default void damaged(RaftLogCorruptException damage) {}
+    }
+
     FileRaftLog(Path directory, MetadataSpace space, long segmentBytes) {
+        this(directory, space, segmentBytes, new Watcher() {});
+    }
+
+    /** @param segmentBytes a new segment begins when the last one has reached this size, at the latest */
+    FileRaftLog(Path directory, MetadataSpace space, long segmentBytes, Watcher watcher) {
+        this.watcher = watcher;
         this.directory = directory;
         this.space = space;
         this.segmentBytes = segmentBytes;
@@ -69,12 +90,13 @@ final class FileRaftLog implements LogStorage {
     /**
      * Opens the files. Must be called before {@link #init}, because JRaft does not shut down well when that fails.
      *
+     * @param forcedIndex the entries up to this one are known to have been written completely
      * @throws RaftLogCorruptException with path and position
      */
-    synchronized void open() throws IOException {
+    synchronized void open(long forcedIndex) throws IOException {
         DurableFiles.makeDirectory(space, directory);
         try {
-            openSegments();
+            openSegments(forcedIndex);
             DurableFiles.force(space, directory);
         } catch (IOException | RuntimeException e) {
             closeSegments();
@@ -157,19 +179,47 @@ final class FileRaftLog implements LogStorage {
         }
     }
 
-    private void openSegments() throws IOException {
+    private void openSegments(long forcedIndex) throws IOException {
         var files = files(directory);
         for (int i = 0; i < files.size(); i++) {
-            var segment = RaftSegment.open(space, files.get(i), i == files.size() - 1);
+            var segment = RaftSegment.open(space, files.get(i), i == files.size() - 1, forcedIndex);
             var before = segments.lastEntry();
             segments.put(segment.firstIndex(), segment);
             if (before != null && before.getValue().lastIndex() + 1 != segment.firstIndex()) {
-                throw new RaftLogCorruptException("The metadata log is damaged: " + segment.path()
-                        + " does not follow entry " + before.getValue().lastIndex() + ", the last one before it.");
+                throw new RaftLogCorruptException(
+                        directory,
+                        Kind.MISSING_FILE,
+                        "The metadata log is damaged: " + segment.path() + " does not follow entry "
+                                + before.getValue().lastIndex() + ", the last one before it.");
             }
         }
-        if (!segments.isEmpty()) {
-            firstIndex = segments.firstKey();
+        firstIndex = segments.isEmpty() ? 1 : segments.firstKey();
+    }
+
+    /** The term of an entry that the log has. Unlike {@link #termOf}, this works before {@link #init}. */
+    synchronized long storedTerm(long index) throws IOException {
+        return read(index).getId().getTerm();
+    }
+
+    /** Checks what the disk has of all files. A finding does not stop the log. */
+    void scan() throws IOException {
+        try {
+            checkSegments();
+        } catch (IOException e) {
+            // The log may have been truncated meanwhile. Only this second look makes appends wait.
+            synchronized (changing) {
+                checkSegments();
+            }
+        }
+    }
+
+    private void checkSegments() throws IOException {
+        var sizes = new LinkedHashMap<RaftSegment, Long>();
+        synchronized (this) {
+            segments.values().forEach(segment -> sizes.put(segment, segment.sizeBytes()));
+        }
+        for (var each : sizes.entrySet()) {
+            each.getKey().check(each.getValue());
         }
     }
 
@@ -252,6 +302,7 @@ final class FileRaftLog implements LogStorage {
                         encoder.encode(entry), entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION));
             }
             append(next, encoded);
+            watcher.appended(entries.get(entries.size() - 1).getId());
             return entries.size();
         } catch (IOException | RuntimeException e) {
             failed("be written", e);
@@ -355,7 +406,20 @@ final class FileRaftLog implements LogStorage {
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         synchronized (changing) {
-            return deleteAfter(lastIndexKept);
+            return mayTruncate(lastIndexKept) && deleteAfter(lastIndexKept);
+        }
+    }
+
+    /** JRaft takes an entry that cannot be read for one of another term, and would remove all after it. */
+    private boolean mayTruncate(long lastIndexKept) {
+        if (failure() instanceof RaftLogCorruptException) {
+            return false;
+        }
+        try {
+            watcher.truncates(lastIndexKept);
+            return true;
+        } catch (IOException e) {
+            return failed("be shortened", e);
         }
     }
 
@@ -383,7 +447,7 @@ final class FileRaftLog implements LogStorage {
     @Override
     public boolean reset(long nextIndex) {
         synchronized (changing) {
-            return restartAt(nextIndex);
+            return mayTruncate(0) && restartAt(nextIndex);
         }
     }
 
@@ -432,6 +496,8 @@ final class FileRaftLog implements LogStorage {
         var entry = decoder.decode(segment.entry(index));
         if (entry == null || entry.getId().getIndex() != index) {
             throw new RaftLogCorruptException(
+                    segment.path(),
+                    Kind.CHANGED_BYTES,
                     "The metadata log is damaged: entry " + index + " in " + segment.path() + " has the wrong index.");
         }
         return entry;
@@ -445,6 +511,9 @@ final class FileRaftLog implements LogStorage {
         }
         if (failure == null) {
             failure = e instanceof IOException io ? io : new IOException(e);
+            if (e instanceof RaftLogCorruptException damage) {
+                watcher.damaged(damage);
+            }
         }
         return false;
     }

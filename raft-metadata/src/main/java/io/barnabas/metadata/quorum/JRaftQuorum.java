@@ -21,15 +21,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import org.slf4j.Logger;
@@ -51,8 +52,6 @@ public final class JRaftQuorum implements Quorum {
     /** Maximum time for the only voter to become the leader at the start, which includes replaying the log. */
     private static final long LEADERSHIP_TIMEOUT_MS = 60_000;
 
-    private static final String LOG_DIRECTORY = "log";
-    private static final String SNAPSHOT_DIRECTORY = "snapshot";
     private static final byte[] NO_CONTEXT = {};
     private static final long NO_TIMEOUT = -1;
     private static final long SAVE_PAUSE_MS = 200;
@@ -73,6 +72,10 @@ public final class JRaftQuorum implements Quorum {
     private final FileRaftStorage storage;
     private final CommittedFile committed;
     private final NewVoter self;
+    private final DamageHistory history;
+    private final StartupRepair repair;
+    private final SnapshotSchedule schedule;
+    private final MetadataScan scan;
     private final LoggedVoters logged;
     private final VoterAdmission admission;
     private final RaftMessageClient client;
@@ -96,11 +99,16 @@ public final class JRaftQuorum implements Quorum {
         this.space = space;
         this.config = config;
         this.transport = transport;
-        this.logDirectory = config.directory().resolve(LOG_DIRECTORY);
-        this.snapshotDirectory = config.directory().resolve(SNAPSHOT_DIRECTORY);
-        this.storage = new FileRaftStorage(logDirectory, config.directory(), space);
-        this.committed = new CommittedFile(config.directory(), space);
+        this.logDirectory = config.directory().resolve(FileRaftStorage.LOG_DIRECTORY);
+        this.snapshotDirectory = config.directory().resolve(FileRaftStorage.SNAPSHOT_DIRECTORY);
+        this.storage = new FileRaftStorage(config.directory(), space, FileRaftLog.SEGMENT_BYTES, this::stopForDamage);
+        this.committed = storage.committed();
         this.self = new NewVoter(config.directory(), space, storage.log());
+        this.history = new DamageHistory(config.directory(), space);
+        this.repair = new StartupRepair(config.directory(), space, storage, self, history);
+        this.schedule = new SnapshotSchedule(
+                config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace);
+        this.scan = new MetadataScan(storage, history, schedule::replaceAllFiles);
         this.logged = new LoggedVoters(config.nodeId(), storage.log());
         this.admission = new VoterAdmission(
                 () -> node.getLastCommittedIndex(), voter -> logged.all().contains(voter));
@@ -145,12 +153,16 @@ public final class JRaftQuorum implements Quorum {
                 config, transport, false, new MetadataSpace(config.directory(), MetadataSpace.RESERVE_BYTES));
     }
 
-    /** Whether a directory, as in {@link QuorumConfig#directory}, holds a metadata log or a snapshot. */
+    /**
+     * Whether a directory, as in {@link QuorumConfig#directory}, holds a metadata log or a snapshot, or has lost them and
+     * gets them back from other voters.
+     */
     public static boolean isKeptIn(Path directory) throws IOException {
-        if (FileRaftLog.existsIn(directory.resolve(LOG_DIRECTORY))) {
+        if (FileRaftLog.existsIn(directory.resolve(FileRaftStorage.LOG_DIRECTORY))
+                || StartupRepair.hasOtherVoters(directory)) {
             return true;
         }
-        var snapshots = directory.resolve(SNAPSHOT_DIRECTORY);
+        var snapshots = directory.resolve(FileRaftStorage.SNAPSHOT_DIRECTORY);
         if (!Files.isDirectory(snapshots)) {
             return false;
         }
@@ -167,8 +179,7 @@ public final class JRaftQuorum implements Quorum {
             fold = new LogFold(
                     listener,
                     space,
-                    new SnapshotSchedule(
-                            config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace),
+                    schedule,
                     this::saveCommittedIndex,
                     this::saveCommittedIndexSoon,
                     this::standAgainIfFirstVoter);
@@ -184,22 +195,25 @@ public final class JRaftQuorum implements Quorum {
                     early,
                     storage.vote()::term,
                     new CommittedEntries(
-                            storage.log(),
-                            () -> Math.max(knownCommitted, fold.committedIndex()),
-                            storage.vote()::term));
-            storage.vote().load();
-            storage.log().open();
-            requireCommittedEntries();
+                            storage.log(), () -> Math.max(knownCommitted, fold.committedIndex()), storage.vote()::term),
+                    scan::maySendSnapshot);
+            repair.openFiles(transport != null);
+            storage.vote().standsOnlyIf(() -> !self.isRepairing());
+            knownCommitted = committed.read();
             startNode();
             var firstVoters = storage.log().voters().isEmpty()
-                    ? List.copyOf(config.voters().keySet())
+                    ? configuredVoters()
                     : storage.log().voters();
             // JRaft reports when a change is committed, but not when another leader replaces it.
             var beforeChange = logged.beforeChange();
             fold.beginWith(beforeChange.isEmpty() ? firstVoters : beforeChange);
-            boolean isAlone = beforeChange.isEmpty() && firstVoters.equals(List.of(config.nodeId()));
+            boolean isAlone =
+                    !self.isRepairing() && beforeChange.isEmpty() && firstVoters.equals(List.of(config.nodeId()));
             if (areVotersFixed) {
                 compareVoters();
+            }
+            if (!storage.log().voters().isEmpty()) {
+                noteVoters();
             }
             if (!isAlone) {
                 restoreCommittedEntries();
@@ -210,6 +224,7 @@ public final class JRaftQuorum implements Quorum {
             if (isAlone) {
                 awaitLeadership();
             }
+            scan.start();
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -247,6 +262,27 @@ public final class JRaftQuorum implements Quorum {
         }
     }
 
+    /** The node that began a quorum alone joins it like any other after it has lost its files. */
+    private List<Integer> configuredVoters() {
+        return self.isRepairing() && config.isAlone()
+                ? List.of()
+                : List.copyOf(config.voters().keySet());
+    }
+
+    /** The committed voters may be those of an old snapshot, so only the log can tell that the others are gone. */
+    private synchronized void noteVoters() {
+        var alone = List.of(config.nodeId());
+        if (!alone.containsAll(fold.voters())) {
+            repair.noteVoters(true);
+        } else if (!closed && repair.hasNotedOthers() && logged.all().equals(alone)) {
+            repair.noteVoters(false);
+        }
+    }
+
+    private void stopForDamage(RaftLogCorruptException damage) {
+        fold.failSoon(damage.withRemedy("Start this node again. It then repairs itself, or says what to do."));
+    }
+
     private String group() {
         return NodeNames.groupOf(config.clusterId());
     }
@@ -271,39 +307,6 @@ public final class JRaftQuorum implements Quorum {
         // Earlier releases left their files readable for everybody, and so does JRaft when it copies a snapshot.
         OwnerOnly.restrict(snapshotDirectory);
         OwnerOnly.restrict(logDirectory);
-        if (FileRaftLog.existsIn(logDirectory)
-                && !Files.exists(config.directory().resolve(VoteFile.NAME))) {
-            throw new RaftLogCorruptException("The file " + VoteFile.NAME + " is missing in " + config.directory()
-                    + ", but there is a metadata log. Without the file, this node could vote twice in one term. "
-                    + RaftLogCorruptException.REMEDY);
-        }
-    }
-
-    /**
-     * Checks that the log has all entries that were committed before the last stop. Otherwise a log without its last
-     * entries would be accepted, and an empty log would look like that of a new cluster. A snapshot contains its entries
-     * too: the log is empty if the leader has sent a snapshot and nothing since.
-     */
-    private void requireCommittedEntries() throws IOException {
-        long last = Math.max(storage.log().getLastLogIndex(), lastSnapshotIndex());
-        knownCommitted = committed.read();
-        if (last < knownCommitted) {
-            throw new RaftLogCorruptException("The metadata log in " + logDirectory + " ends with entry " + last
-                    + ", but entry " + knownCommitted
-                    + " was committed when this node last stopped: the end of the log is lost. "
-                    + RaftLogCorruptException.REMEDY);
-        }
-    }
-
-    /** The last entry of the newest snapshot on the disk, which is in the name of its directory; 0 if there is none. */
-    private long lastSnapshotIndex() throws IOException {
-        try (var found = Files.list(snapshotDirectory)) {
-            return found.map(snapshot -> snapshot.getFileName().toString())
-                    .filter(name -> name.startsWith(Snapshot.JRAFT_SNAPSHOT_PREFIX))
-                    .mapToLong(name -> Long.parseLong(name.substring(Snapshot.JRAFT_SNAPSHOT_PREFIX.length())))
-                    .max()
-                    .orElse(0);
-        }
     }
 
     /**
@@ -312,8 +315,8 @@ public final class JRaftQuorum implements Quorum {
      * which this node tells the other voters from those that were formatted again.
      */
     private void restoreCommittedEntries() throws IOException {
-        long last = committed.read();
-        for (long index = lastSnapshotIndex() + 1; index <= last; index++) {
+        long last = knownCommitted;
+        for (long index = storage.snapshots().lastIndex() + 1; index <= last; index++) {
             var entry = storage.log().getEntry(index);
             if (entry == null) {
                 return;
@@ -330,6 +333,7 @@ public final class JRaftQuorum implements Quorum {
     private synchronized void saveCommittedIndex() {
         long index = Math.min(fold.committedIndex(), storage.log().getLastLogIndex());
         if (index > knownCommitted) {
+            noteVoters();
             knownCommitted = index;
             committed.write(knownCommitted);
         }
@@ -370,6 +374,9 @@ public final class JRaftQuorum implements Quorum {
 
     private NodeOptions options() {
         var options = JRaftOptions.of(config);
+        if (configuredVoters().isEmpty()) {
+            options.setInitialConf(new Configuration());
+        }
         options.setFsm(fold);
         options.setServiceFactory(storage);
         options.setLogUri(logDirectory.toString());
@@ -396,8 +403,7 @@ public final class JRaftQuorum implements Quorum {
         }
         return new RaftLogCorruptException("The metadata log in " + logDirectory + " (entries "
                 + storage.log().getFirstLogIndex() + " to " + storage.log().getLastLogIndex()
-                + ") does not continue the snapshot in " + snapshotDirectory
-                + ". " + RaftLogCorruptException.REMEDY);
+                + ") does not continue the snapshot in " + snapshotDirectory + ".");
     }
 
     /**
@@ -572,6 +578,17 @@ public final class JRaftQuorum implements Quorum {
     }
 
     @Override
+    public List<MetadataDamage> damage() {
+        var past = history.recent(self.isRepairing() ? "The node copies the metadata from the active controller." : "");
+        return Stream.concat(past.stream(), scan.damage().stream()).toList();
+    }
+
+    /** Checks the files now, as the node does every hour. */
+    void scan() {
+        scan.pass();
+    }
+
+    @Override
     public VoterRoll roll() {
         var state = describe();
         var voters = state.voters().isEmpty() || logged.all().isEmpty() ? state.voters() : logged.all();
@@ -672,6 +689,7 @@ public final class JRaftQuorum implements Quorum {
             return;
         }
         closed = true;
+        scan.close();
         if (fold != null) {
             fold.close();
         }
@@ -704,7 +722,7 @@ public final class JRaftQuorum implements Quorum {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        storage.log().shutdown();
+        storage.close();
         saveCommittedIndex();
         synchronized (this) {
             notifyAll();

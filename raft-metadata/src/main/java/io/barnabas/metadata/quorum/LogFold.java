@@ -51,6 +51,8 @@ final class LogFold implements StateMachine {
     private volatile OptionalLong applyingSinceNanos = OptionalLong.empty();
     private boolean ended;
     private volatile Throwable failure;
+    /** Says more than the error that JRaft reports for it; null if there is none. */
+    private volatile RaftLogCorruptException damage;
 
     private volatile long snapshotBytes;
     private volatile long snapshotNanos = System.nanoTime();
@@ -158,6 +160,14 @@ final class LogFold implements StateMachine {
                 return false;
             }
         }
+    }
+
+    /** Any thread may call this, also with a lock that the listener is waiting for. */
+    void failSoon(RaftLogCorruptException cause) {
+        damage = cause;
+        var thread = new Thread(() -> fail(cause), "metadata-fatal");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** Calls onFatal on a separate thread, because the listener may end the process, which closes the quorum. */
@@ -317,7 +327,7 @@ final class LogFold implements StateMachine {
 
     @Override
     public void onError(RaftException e) {
-        fail(e);
+        fail(damage == null ? e : damage);
     }
 
     @Override

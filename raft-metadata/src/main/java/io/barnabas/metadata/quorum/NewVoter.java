@@ -1,6 +1,8 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
@@ -15,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * voter was replaced, the voter has lost entries that it had confirmed. With its vote, a node without these entries
  * could become the leader. In a new cluster all voters have empty logs, so they vote for each other.
  *
- * <p>The file {@code catching-up} marks such a voter. Thread-safe.
+ * <p>The file {@code catching-up} marks such a voter. It is not empty if the voter has set damaged files aside. That
+ * voter knows that the cluster is not new, so it neither stands for election nor votes for empty nodes. Thread-safe.
  */
 final class NewVoter {
     static final String NAME = "catching-up";
@@ -26,6 +29,13 @@ final class NewVoter {
     private final MetadataSpace space;
     private final FileRaftLog log;
     private volatile boolean isCatchingUp;
+    private volatile boolean isRepairing;
+    /** The last request of a candidate that said that it is catching up; null if there was none. */
+    private volatile RequestVoteRequest lastMarked;
+    /** The last entry that the leader of {@link #termOfLeader} took this node to have in its first message. */
+    private long expectedIndex;
+
+    private long termOfLeader;
     private volatile boolean reported;
     private volatile boolean reportedOwnLog;
 
@@ -44,6 +54,24 @@ final class NewVoter {
             DurableFiles.force(space, file.getParent());
         }
         isCatchingUp = Files.exists(file);
+        isRepairing = isRepairingIn(file.getParent());
+    }
+
+    static boolean isRepairingIn(Path directory) throws IOException {
+        var mark = directory.resolve(NAME);
+        return Files.exists(mark) && Files.size(mark) > 0;
+    }
+
+    /** Must return before this node gives up any damaged file. */
+    void beginRepair() throws IOException {
+        space.replace(file, ByteBuffer.wrap("damaged\n".getBytes(StandardCharsets.UTF_8)));
+        isCatchingUp = true;
+        isRepairing = true;
+    }
+
+    /** Whether this node has set damaged files aside, and has not caught up since. It may vote if an operator says so. */
+    boolean isRepairing() {
+        return isRepairing;
     }
 
     /** @param index see {@link QuorumListener#knownIndex} */
@@ -61,7 +89,7 @@ final class NewVoter {
             reportedOwnLog = true;
             LOG.warn("This node does not stand for election, because another one has metadata that its own log lacks");
         }
-        return lacks;
+        return lacks || isRepairing;
     }
 
     private boolean lacksCommitted(RequestVoteRequest candidate) {
@@ -89,7 +117,7 @@ final class NewVoter {
             LOG.warn("{} was deleted, so this node votes again. Metadata that only lost nodes had is gone", file);
             isCatchingUp = false;
         }
-        if (isCatchingUp == isOfNewVoter) {
+        if (isRepairing && isCatchingUp ? isOfPartner(request, isOfNewVoter) : isCatchingUp == isOfNewVoter) {
             return lacksCommitted(request);
         }
         if (isCatchingUp && !reported) {
@@ -106,16 +134,39 @@ final class NewVoter {
     }
 
     /**
+     * Whether a candidate is the other of two voters, and so has all committed entries. The damaged files may not tell,
+     * but only such a candidate asks twice in a term: first as one that is catching up, and then as one that is not.
+     */
+    private boolean isOfPartner(RequestVoteRequest request, boolean isOfNewVoter) {
+        if (isOfNewVoter) {
+            lastMarked = request;
+        }
+        return !isOfNewVoter && !request.getPreVote() && request.equals(lastMarked);
+    }
+
+    /**
      * Checks with every message of a leader whether this node has caught up. It has if an entry of the leader's own
      * term is committed and is in this node's log or snapshot, because this node then also has everything that was
      * committed in earlier terms.
      */
     void heard(AppendEntriesRequest request) {
-        if (isCatchingUp
+        if ((isRepairing ? coversWhatWasConfirmed(request) : isCatchingUp)
                 && request.getCommittedIndex() > 0
                 && log.termOf(request.getCommittedIndex()) == request.getTerm()) {
             caughtUp();
         }
+    }
+
+    /**
+     * A leader still counts what this node confirmed before it lost its files, and may commit that later. Its first
+     * message to the repairing node tells how far that goes.
+     */
+    private synchronized boolean coversWhatWasConfirmed(AppendEntriesRequest request) {
+        if (request.getTerm() > termOfLeader) {
+            termOfLeader = request.getTerm();
+            expectedIndex = request.getPrevLogIndex();
+        }
+        return request.getTerm() == termOfLeader && request.getCommittedIndex() >= expectedIndex;
     }
 
     /**
@@ -131,6 +182,10 @@ final class NewVoter {
                     "Cannot delete {}. After the next start, this node must catch up again before it can vote",
                     file,
                     e);
+        }
+        if (isRepairing) {
+            LOG.info("This node has copied the metadata that was damaged, and votes again");
+            isRepairing = false;
         }
         // Last, because a leader makes this node a voter as soon as an answer shows it.
         isCatchingUp = false;

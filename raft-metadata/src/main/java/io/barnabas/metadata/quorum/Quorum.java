@@ -14,6 +14,7 @@ public interface Quorum extends AutoCloseable {
      * been called.
      *
      * @throws IOException with a sentence that names the file and the position, if the data on the disk is damaged
+     *     and cannot be copied from other voters
      */
     void start(QuorumListener listener) throws IOException;
 
@@ -54,6 +55,11 @@ public interface Quorum extends AutoCloseable {
     /** The time since this process wrote a snapshot, or else since it started. */
     default long snapshotAgeMs() {
         return 0;
+    }
+
+    /** The damage in this node's files, and its repairs in the last 7 days. Does not read from the disk. */
+    default List<MetadataDamage> damage() {
+        return List.of();
     }
 
     /** Whose votes an election needs. Sends no requests, but may read from the disk. */

@@ -1,20 +1,33 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 /**
  * Thrown when the quorum's data on this disk is damaged in a place that had been written completely. If the node
  * continued, it would lose acknowledged entries.
  */
 public final class RaftLogCorruptException extends IOException {
-    /** With an old copy of its metadata, a voter forgets what it has confirmed, and can mislead the others. */
-    static final String REMEDY = "If the other voters are up to date, give this node an empty disk, and run"
-            + " `barnabas format --join HOST:PORT --config FILE`. Only if there are none, restore its metadata directory"
-            + " from a backup.";
-
     private static final long serialVersionUID = 1;
 
+    private final String file;
+    private final MetadataDamage.Kind kind;
+
     public RaftLogCorruptException(String message) {
+        this(Path.of(""), MetadataDamage.Kind.CHANGED_BYTES, message);
+    }
+
+    RaftLogCorruptException(Path file, MetadataDamage.Kind kind, String message) {
         super(message);
+        this.file = file.toString();
+        this.kind = kind;
+    }
+
+    RaftLogCorruptException withRemedy(String remedy) {
+        return new RaftLogCorruptException(Path.of(file), kind, getMessage() + " " + remedy);
+    }
+
+    MetadataDamage damage(long sinceMs, String obstacle) {
+        return new MetadataDamage(Path.of(file), kind, sinceMs, obstacle);
     }
 }

@@ -9,13 +9,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -47,11 +51,18 @@ final class RaftMessageServer {
     private final EarlyElection early;
     private final LongSupplier term;
     private final CommittedEntries committed;
+    private final BooleanSupplier maySendSnapshot;
     private volatile boolean closed;
 
     /** @param term this node's current term */
     RaftMessageServer(
-            NewVoter self, LoggedVoters voters, EarlyElection early, LongSupplier term, CommittedEntries committed) {
+            NewVoter self,
+            LoggedVoters voters,
+            EarlyElection early,
+            LongSupplier term,
+            CommittedEntries committed,
+            BooleanSupplier maySendSnapshot) {
+        this.maySendSnapshot = maySendSnapshot;
         this.voters = voters;
         this.early = early;
         this.committed = committed;
@@ -150,6 +161,12 @@ final class RaftMessageServer {
             }
             if (message instanceof RequestVoteRequest request) {
                 handleVote(processor, call, request);
+            } else if (beginsDamagedSnapshot(message)) {
+                // After EIO, JRaft would stop the follower.
+                call.sendResponse(ErrorResponse.newBuilder()
+                        .setErrorCode(RaftError.EINTERNAL.getNumber())
+                        .setErrorMsg("the snapshot of the leader is damaged")
+                        .build());
             } else {
                 processor.handleRequest(call, message);
             }
@@ -158,6 +175,13 @@ final class RaftMessageServer {
                 call.link().forget();
             }
         }
+    }
+
+    private boolean beginsDamagedSnapshot(Message message) {
+        return message instanceof GetFileRequest part
+                && part.getFilename().equals(SnapshotFile.NAME)
+                && part.getOffset() == 0
+                && !maySendSnapshot.getAsBoolean();
     }
 
     /**

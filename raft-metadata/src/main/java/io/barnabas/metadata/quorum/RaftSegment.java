@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
+import io.barnabas.metadata.quorum.MetadataDamage.Kind;
+
 /**
  * One file of the Raft log, {@code <first index, 20 digits>.raft}. Each entry consists of: int32 size of the part after
  * the checksum, int32 CRC-32C of that part, int8 kind, int64 index, the entry's bytes. The kind is a sum of
@@ -58,14 +60,15 @@ final class RaftSegment implements AutoCloseable {
      * Opens a file and finds its entries. Invalid bytes at the end of the last file were never acknowledged, so they
      * are removed. Anywhere else they mean that the file is damaged.
      *
+     * @param forcedIndex the entries up to this one are known to have been written completely
      * @throws RaftLogCorruptException with path and position
      */
-    static RaftSegment open(MetadataSpace space, Path path, boolean last) throws IOException {
+    static RaftSegment open(MetadataSpace space, Path path, boolean last, long forcedIndex) throws IOException {
         long firstIndex = firstIndexOf(path);
         var channel = space.channel(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
         var segment = new RaftSegment(path, channel, firstIndex);
         try {
-            segment.scan(last);
+            segment.scan(last, forcedIndex);
             if (last) {
                 // A killed process may not have synced its last append, and this one acknowledges what it finds.
                 channel.force(true);
@@ -88,11 +91,11 @@ final class RaftSegment implements AutoCloseable {
         try {
             return Long.parseLong(name.substring(0, name.length() - ENDING.length()));
         } catch (NumberFormatException e) {
-            throw new RaftLogCorruptException(path + " is not a file of the metadata log. Move it away.");
+            throw new IOException(path + " is not a file of the metadata log. Move it away.");
         }
     }
 
-    private void scan(boolean last) throws IOException {
+    private void scan(boolean last, long forcedIndex) throws IOException {
         long end = channel.size();
         var window = ByteBuffer.allocate(0);
         while (sizeBytes < end) {
@@ -101,7 +104,7 @@ final class RaftSegment implements AutoCloseable {
             }
             int size = validSize(window, window.position(), firstIndex + count);
             if (size < 0) {
-                cutOrRefuse(last, end);
+                cutOrRefuse(last, end, forcedIndex);
                 return;
             }
             add(window.get(window.position() + HEADER_BYTES), size);
@@ -151,14 +154,47 @@ final class RaftSegment implements AutoCloseable {
      * Removes an invalid end, or refuses a damaged file. An interrupted write can leave any bytes, but only in the last
      * append. If a later append follows, the bad entry had been written completely, so the file is damaged.
      */
-    private void cutOrRefuse(boolean last, long end) throws IOException {
+    private void cutOrRefuse(boolean last, long end, long forcedIndex) throws IOException {
+        long index = firstIndex + count;
         if (!last || hasLaterAppend(end)) {
-            throw new RaftLogCorruptException(
-                    "The metadata log is damaged: " + path + " at position " + sizeBytes + " (entry "
-                            + (firstIndex + count)
-                            + "). " + RaftLogCorruptException.REMEDY);
+            throw damaged(Kind.CHANGED_BYTES, sizeBytes, index, "");
+        }
+        if (index <= forcedIndex) {
+            throw damaged(Kind.CUT_SHORT, sizeBytes, index, ", so the end of the log is lost");
         }
         channel.truncate(sizeBytes);
+    }
+
+    private RaftLogCorruptException damaged(Kind kind, long position, long index, String consequence) {
+        return new RaftLogCorruptException(
+                path,
+                kind,
+                "The metadata log is damaged: " + path + " at position " + position + " (entry " + index + ")"
+                        + consequence + ".");
+    }
+
+    /** Checks what the disk has of the file's first bytes. Any thread may call this. */
+    void check(long bytes) throws IOException {
+        if (Files.notExists(path)) {
+            throw new RaftLogCorruptException(
+                    path, Kind.MISSING_FILE, "The metadata log is damaged: " + path + " is missing.");
+        }
+        try (var in = UncachedInput.open(path)) {
+            long index = firstIndex;
+            for (long at = 0; at < bytes; index++) {
+                var header = in.readNBytes(HEADER_BYTES);
+                if (header.length < HEADER_BYTES) {
+                    throw damaged(Kind.CUT_SHORT, at, index, "");
+                }
+                int size = ByteBuffer.wrap(header).getInt();
+                var rest = in.readNBytes(Math.max(0, (int) Math.min(size, bytes - at - HEADER_BYTES)));
+                var entry = ByteBuffer.allocate(HEADER_BYTES + rest.length);
+                if (validSize(entry.put(header).put(rest), 0, index) < 0) {
+                    throw damaged(Kind.CHANGED_BYTES, at, index, "");
+                }
+                at += HEADER_BYTES + size;
+            }
+        }
     }
 
     private boolean hasLaterAppend(long end) throws IOException {
@@ -200,10 +236,12 @@ final class RaftSegment implements AutoCloseable {
     byte[] entry(long index) throws IOException {
         int at = Math.toIntExact(index - firstIndex);
         long end = at + 1 < count ? positions[at + 1] : sizeBytes;
+        if (channel.size() < end) {
+            throw damaged(Kind.CUT_SHORT, positions[at], index, "");
+        }
         var buffer = read(positions[at], Math.toIntExact(end - positions[at]));
         if (validSize(buffer, 0, index) != buffer.limit() - HEADER_BYTES) {
-            throw new RaftLogCorruptException("The metadata log is damaged: " + path + " at position " + positions[at]
-                    + " (entry " + index + ").");
+            throw damaged(Kind.CHANGED_BYTES, positions[at], index, "");
         }
         return Arrays.copyOfRange(buffer.array(), HEADER_BYTES + HEAD_BYTES, buffer.limit());
     }
@@ -264,7 +302,7 @@ final class RaftSegment implements AutoCloseable {
     /** Deletes the file durably. If two deletions were pending, a power cut could leave a gap in the log. */
     void delete(MetadataSpace space) throws IOException {
         channel.close();
-        Files.delete(path);
+        Files.deleteIfExists(path);
         DurableFiles.force(space, path.getParent());
     }
 

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -9,7 +10,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+
+import io.barnabas.metadata.quorum.MetadataDamage.Kind;
 
 /**
  * Reads and writes the file of a snapshot. It begins with "BARNIMG2". For each piece of the listener follow its length
@@ -52,55 +56,71 @@ final class SnapshotFile {
         }
     }
 
+    /** Opens a file for reading. */
+    interface Opener {
+        InputStream open(Path file) throws IOException;
+    }
+
     /** Returns the pieces. Throws if one of them is damaged. */
     static List<byte[]> read(Path file) throws IOException {
+        var pieces = new ArrayList<byte[]>();
+        read(file, Files::newInputStream, pieces::add);
+        return pieces;
+    }
+
+    /** Like {@link #read(Path)}, but keeps only one piece at a time. */
+    static void check(Path file, Opener opener) throws IOException {
+        read(file, opener, piece -> {});
+    }
+
+    private static void read(Path file, Opener opener, Consumer<byte[]> pieces) throws IOException {
         if (!Files.exists(file)) {
-            throw corrupt(file, "is missing");
+            throw corrupt(file, Kind.MISSING_FILE);
         }
-        try (var channel = FileChannel.open(file)) {
-            long magic = next(file, channel, Long.BYTES).getLong();
+        long sizeBytes = Files.size(file);
+        try (var in = opener.open(file)) {
+            long magic = next(file, in, Long.BYTES).getLong();
             if (magic == MAGIC_OF_ONE_PIECE) {
-                int crc = next(file, channel, Integer.BYTES).getInt();
-                return List.of(piece(file, channel, channel.size() - channel.position(), crc));
+                int crc = next(file, in, Integer.BYTES).getInt();
+                pieces.accept(checked(file, in.readAllBytes(), crc));
+                return;
             }
             if (magic != MAGIC) {
-                throw corrupt(file, "is damaged");
+                throw corrupt(file, Kind.CHANGED_BYTES);
             }
-            var pieces = new ArrayList<byte[]>();
             while (true) {
-                var head = next(file, channel, HEAD_BYTES);
+                var head = next(file, in, HEAD_BYTES);
                 int length = head.getInt();
                 int crc = head.getInt();
-                if (length == END && crc == 0 && channel.position() == channel.size()) {
-                    return pieces;
+                if (length == END && crc == 0 && in.read() < 0) {
+                    return;
                 }
-                pieces.add(piece(file, channel, length, crc));
+                if (length < 0 || length > sizeBytes) {
+                    throw corrupt(file, Kind.CHANGED_BYTES);
+                }
+                pieces.accept(checked(file, next(file, in, length).array(), crc));
             }
         }
     }
 
-    private static byte[] piece(Path file, FileChannel channel, long length, int crc) throws IOException {
-        var piece = next(file, channel, length).array();
+    private static byte[] checked(Path file, byte[] piece, int crc) throws IOException {
         if (crcOf(piece) != crc) {
-            throw corrupt(file, "is damaged");
+            throw corrupt(file, Kind.CHANGED_BYTES);
         }
         return piece;
     }
 
-    private static ByteBuffer next(Path file, FileChannel channel, long length) throws IOException {
-        if (length < 0 || length > channel.size() - channel.position()) {
-            throw corrupt(file, "is damaged");
+    private static ByteBuffer next(Path file, InputStream in, int length) throws IOException {
+        var bytes = new byte[length];
+        if (in.readNBytes(bytes, 0, length) < length) {
+            throw corrupt(file, Kind.CUT_SHORT);
         }
-        var bytes = ByteBuffer.allocate((int) length);
-        while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-            // A read may return fewer bytes than asked for.
-        }
-        return bytes.flip();
+        return ByteBuffer.wrap(bytes);
     }
 
-    private static RaftLogCorruptException corrupt(Path file, String what) {
-        return new RaftLogCorruptException(
-                "The metadata snapshot " + file + " " + what + ". " + RaftLogCorruptException.REMEDY);
+    static RaftLogCorruptException corrupt(Path file, Kind kind) {
+        var what = kind == Kind.MISSING_FILE ? " is missing." : " is damaged.";
+        return new RaftLogCorruptException(file, kind, "The metadata snapshot " + file + what);
     }
 
     private static int crcOf(byte[] bytes) {

@@ -134,11 +134,16 @@ final class FaultyCluster implements AutoCloseable {
 
     /** Replaces the disk of a stopped node by an empty one. */
     void wipe(int node) throws IOException {
-        try (var files = Files.walk(directory(node))) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileFault.deleteTree(directory(node));
+    }
+
+    /** Why a running node has stopped following the log; null if it has not. */
+    Throwable fatal(int node) {
+        return logs.get(node).fatal();
+    }
+
+    void expectFailure(int node) {
+        logs.get(node).expectFailure();
     }
 
     /** The file that keeps a node from voting. */
@@ -146,7 +151,7 @@ final class FaultyCluster implements AutoCloseable {
         return directory(node).resolve(NewVoter.NAME);
     }
 
-    private Path directory(int node) {
+    Path directory(int node) {
         return home.resolve("n" + node);
     }
 

@@ -54,7 +54,7 @@ class FileRaftLogTest {
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
         try {
-            log.open();
+            log.open(0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -64,7 +64,7 @@ class FileRaftLogTest {
 
     private static String refusal(Path directory) {
         var log = new FileRaftLog(directory, new MetadataSpace(directory, 0), SEGMENT_BYTES);
-        return assertThrows(RaftLogCorruptException.class, log::open).getMessage();
+        return assertThrows(RaftLogCorruptException.class, () -> log.open(0)).getMessage();
     }
 
     static LogEntry entry(long index, String value) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -314,8 +317,47 @@ class JRaftQuorumTest {
             propose(quorum, "a");
         }
         Files.delete(directory.resolve(VoteFile.NAME));
+        Files.delete(directory.resolve(VoteFile.COPY));
         var message = refusal().getMessage();
         assertTrue(message.contains("vote is missing"), message);
+    }
+
+    /** The memory of the only voter has the last whole copy, so it must not stop. */
+    @ParameterizedTest
+    @EnumSource(FileFault.class)
+    void aRunningNodeFindsDamageAndWritesItsFilesAgain(FileFault fault) throws Exception {
+        var random = new SplittableRandom(1);
+        List<String> expected;
+        try (var quorum = start()) {
+            // More than one read of the scan.
+            propose(quorum, "a".repeat(60_000));
+            propose(quorum, "b".repeat(60_000));
+            get(quorum.snapshot().toCompletableFuture());
+            quorum.scan();
+            assertEquals(List.of(), quorum.damage());
+            int found = 0;
+            for (var name : List.of(".raft", SnapshotFile.NAME, VoteFile.NAME)) {
+                var file = FileFault.filesIn(directory).stream()
+                        .filter(each -> each.toString().endsWith(name))
+                        .findFirst()
+                        .orElseThrow();
+                fault.hit(file, random);
+                quorum.scan();
+                assertEquals(file, quorum.damage().get(found++).file());
+                Await.until("the file is replaced", () -> {
+                    quorum.propose(bytes("next"), log.leadingTerm())
+                            .toCompletableFuture()
+                            .join();
+                    quorum.scan();
+                    return quorum.damage().stream().allMatch(MetadataDamage::isRepaired);
+                });
+            }
+            expected = log.values();
+        }
+        try (var quorum = start()) {
+            assertEquals(expected, log.values());
+            assertEquals(3, quorum.damage().size(), "repairs that are remembered");
+        }
     }
 
     @Test

@@ -115,7 +115,7 @@ class QuorumPowerCutTest {
             disk.cutPower(Loss.ALL);
         }
         var vote = new VoteFile(directory, new MetadataSpace(directory, 0));
-        vote.load();
+        vote.load(true);
         assertEquals(NodeNames.of(3), vote.getVotedFor());
     }
 

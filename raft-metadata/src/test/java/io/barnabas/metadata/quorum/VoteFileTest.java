@@ -18,7 +18,7 @@ class VoteFileTest {
 
     private VoteFile open() throws IOException {
         var vote = new VoteFile(directory, new MetadataSpace(directory, 0));
-        vote.load();
+        vote.load(false);
         return vote;
     }
 
@@ -53,6 +53,7 @@ class VoteFileTest {
         open().setTermAndVotedFor(7, NodeNames.of(3));
         var file = directory.resolve(VoteFile.NAME);
         var whole = Files.readAllBytes(file);
+        Files.delete(directory.resolve(VoteFile.COPY));
         for (int at = 0; at < whole.length; at++) {
             var bytes = whole.clone();
             bytes[at] ^= 1;
