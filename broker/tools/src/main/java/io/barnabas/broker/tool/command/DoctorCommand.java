@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.doctor.Doctor;
 import io.barnabas.broker.client.doctor.DoctorReport;
+import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.bundle.BundleContents;
@@ -26,6 +28,11 @@ final class DoctorCommand {
                 parser.accepts("bundle", "also writes a ZIP file for a bug report, without secrets or records")
                         .withRequiredArg()
                         .describedAs("FILE");
+                parser.accepts(
+                                "accept",
+                                "lists findings of this kind, but leaves them out of the exit code; repeatable")
+                        .withRequiredArg()
+                        .describedAs("KIND");
             },
             DoctorCommand::run);
 
@@ -35,6 +42,7 @@ final class DoctorCommand {
     private DoctorCommand() {}
 
     private static void run(Call call) throws IOException {
+        var accepted = call.values("accept").stream().map(DoctorCommand::kind).toList();
         var bundle = call.value("bundle").map(name -> new BundleFile(Path.of(name)));
         var localNodes = call.target().local().map(LocalCluster::nodes).orElse(List.of());
         var report = new Doctor(call.client(), Set.copyOf(localNodes)).examine();
@@ -49,11 +57,19 @@ final class DoctorCommand {
         if (bundle.isPresent()) {
             write(bundle.get(), call, report);
         }
-        if (!report.findings().isEmpty()) {
+        if (report.findings().stream().anyMatch(finding -> !accepted.contains(finding.kind()))) {
             call.endWith(FOUND);
         } else if (!report.unchecked().isEmpty()) {
             call.endWith(INCOMPLETE);
         }
+    }
+
+    private static FindingKind kind(String id) {
+        var ids = Stream.of(FindingKind.values()).map(FindingKind::id).toList();
+        if (!ids.contains(id)) {
+            throw new IllegalArgumentException("--accept must be one of " + String.join(", ", ids) + ".");
+        }
+        return List.of(FindingKind.values()).get(ids.indexOf(id));
     }
 
     private static void write(BundleFile bundle, Call call, DoctorReport report) throws IOException {

@@ -53,7 +53,18 @@ class DamageCommandsIT extends OnExaminedBroker {
         assertSays(0, "repaired", "check", "--broker", "1");
         assertTrue(Files.exists(file(4, ".timeindex")));
         start(Map.of());
-        doctor.apply(doctor.awaitFinding(FindingKind.REPLICA_REPAIRED, "orders-0", "may be failing"));
+        var finding = doctor.awaitFinding(FindingKind.REPLICA_REPAIRED, "orders-0", "may be failing");
+        doctor.apply(finding);
+
+        assertTrue(doctor.apply(finding.commands().get(1)).out().contains("WARNING replica-repaired"));
+        assertEquals(2, doctor.examine("--accept", "records-lost").code());
+        assertEquals(
+                0,
+                doctor.examine("--accept", "records-lost", "--accept", "replica-repaired")
+                        .code());
+        var mistyped = doctor.examine("--accept", "repaired");
+        assertEquals(1, mistyped.code());
+        assertTrue(mistyped.err().contains("--accept must be one of no-controller, "), mistyped::toString);
     }
 
     @Test
