@@ -26,7 +26,9 @@ import org.apache.kafka.common.serialization.LongSerializer;
 
 /** A compacted topic with random updates and deletions, which must always add up to the same table as a map. */
 final class CompactedTable implements AutoCloseable {
-    private static final TopicPartition PARTITION = new TopicPartition(FaultMatrix.RUN + "-table", 0);
+    static final String TOPIC = FaultMatrix.RUN + "-table";
+
+    private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     /** So many that some keys keep their value through many compactions. */
     private static final int KEYS = 500;
 
@@ -42,19 +44,27 @@ final class CompactedTable implements AutoCloseable {
     private long written;
 
     CompactedTable(Nodes nodes, Random random, Anomalies anomalies) throws Exception {
+        this(nodes, Map.of("segment.ms", "10000"), random, anomalies);
+    }
+
+    CompactedTable(Nodes nodes, Map<String, String> configs, Random random, Anomalies anomalies) throws Exception {
         this.entrance = nodes.entrance();
         this.random = random;
         this.anomalies = anomalies;
-        nodes.create(new NewTopic(PARTITION.topic(), 1, (short) Nodes.COUNT)
-                .configs(Map.of(
-                        "cleanup.policy", "compact", "segment.ms", "10000", "min.cleanable.dirty.ratio", "0.01")));
+        var all = new HashMap<>(configs);
+        all.putAll(Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01"));
+        nodes.create(new NewTopic(TOPIC, 1, (short) Nodes.COUNT).configs(all));
         producer =
                 new KafkaProducer<>(entrance.of(Security.User.WRITER), new IntegerSerializer(), new LongSerializer());
     }
 
     void update() throws Exception {
+        update(UPDATES);
+    }
+
+    void update(int count) throws Exception {
         var answers = new ArrayList<Future<RecordMetadata>>();
-        for (int i = 0; i < UPDATES; i++) {
+        for (int i = 0; i < count; i++) {
             int key = random.nextInt(KEYS);
             Long value = random.nextInt(5) == 0 ? null : Long.valueOf(written);
             written++;

@@ -13,6 +13,7 @@ interface Fault {
         all.add(new ConnectionLimit());
         all.add(new ProxyRestart());
         all.addAll(List.of(PowerCut.values()));
+        all.addAll(List.of(DiskDamage.values()));
         return all;
     }
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +26,12 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -157,10 +160,16 @@ final class Nodes implements AutoCloseable {
     }
 
     void configureGroup(String group, String key, String value) throws Exception {
+        configure(new ConfigResource(ConfigResource.Type.GROUP, group), key, value);
+    }
+
+    void configureBrokers(String key, String value) throws Exception {
+        configure(new ConfigResource(ConfigResource.Type.BROKER, ""), key, value);
+    }
+
+    private void configure(ConfigResource resource, String key, String value) throws Exception {
         var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(change)))
-                .all()
-                .get(30, TimeUnit.SECONDS);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get(30, TimeUnit.SECONDS);
     }
 
     /** The lag of a share group in each of its partitions; −1 where it is unknown. */
@@ -198,13 +207,50 @@ final class Nodes implements AutoCloseable {
         return admin.describeTopics(topics).allTopicNames().get(20, TimeUnit.SECONDS);
     }
 
+    /** Also the internal topics. */
+    private Collection<TopicDescription> describeAll() throws Exception {
+        var topics = admin.listTopics(new ListTopicsOptions().listInternal(true));
+        return describe(topics.names().get(20, TimeUnit.SECONDS)).values();
+    }
+
+    /** Also those of the internal topics. */
+    Map<TopicPartition, TopicPartitionInfo> partitions() throws Exception {
+        var partitions = new HashMap<TopicPartition, TopicPartitionInfo>();
+        for (var topic : describeAll()) {
+            topic.partitions()
+                    .forEach(each -> partitions.put(new TopicPartition(topic.name(), each.partition()), each));
+        }
+        return partitions;
+    }
+
+    /** Lets the next replica of each partition lead. After three calls, the assignments are as before. */
+    void rotateLeaders() throws Exception {
+        var moves = new HashMap<TopicPartition, Optional<NewPartitionReassignment>>();
+        partitions().forEach((partition, state) -> {
+            var replicas = new ArrayList<Integer>();
+            state.replicas().forEach(replica -> replicas.add(replica.id()));
+            Collections.rotate(replicas, -1);
+            moves.put(partition, Optional.of(new NewPartitionReassignment(replicas)));
+        });
+        admin.alterPartitionReassignments(moves).all().get(30, TimeUnit.SECONDS);
+        for (var node : nodes) {
+            await("the new leaders on " + node, Scene.RECOVERY, () -> {
+                electPreferredLeaders();
+                try (var probe = Probe.of(node)) {
+                    return probe.partitions().stream()
+                            .filter(known -> !known.leaderId.equals(moves.get(known.topicPartition)
+                                    .map(move -> move.targetReplicas().get(0))))
+                            .findFirst()
+                            .map(Object::toString);
+                }
+            });
+        }
+    }
+
     /** Waits until every replica of every topic is in sync. */
     void awaitInSync(Duration patience) throws Exception {
         await("all replicas to be in sync", patience, () -> {
-            var topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
-                    .names()
-                    .get(20, TimeUnit.SECONDS);
-            var lagging = describe(topics).values().stream()
+            var lagging = describeAll().stream()
                     .flatMap(topic -> topic.partitions().stream()
                             .filter(partition -> !isWhole(partition))
                             .map(partition -> topic.name() + "-" + partition.partition() + " leader "
@@ -268,7 +314,7 @@ final class Nodes implements AutoCloseable {
         for (int partition = 0; partition < partitions; partition++) {
             byte[] first = null;
             for (var node : nodes) {
-                var records = records(node, topic + "-" + partition);
+                var records = records(node, new TopicPartition(topic, partition));
                 if (first != null && !Arrays.equals(first, records)) {
                     found.add(topic + "-" + partition + " on node 1 with " + first.length + " bytes and on node "
                             + node.id() + " with " + records.length + ", different from byte "
@@ -280,21 +326,12 @@ final class Nodes implements AutoCloseable {
         return found;
     }
 
-    private static byte[] records(Node node, String partition) throws IOException {
-        for (var dir : node.logDirs()) {
-            if (Files.isDirectory(dir.resolve(partition))) {
-                var bytes = new ByteArrayOutputStream();
-                try (var files = Files.list(dir.resolve(partition))) {
-                    for (var file : files.filter(file -> file.toString().endsWith(".log"))
-                            .sorted()
-                            .toList()) {
-                        bytes.write(Files.readAllBytes(file));
-                    }
-                }
-                return bytes.toByteArray();
-            }
+    private static byte[] records(Node node, TopicPartition partition) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        for (var file : ReplicaFiles.of(node, partition).files(".log")) {
+            bytes.write(Files.readAllBytes(file));
         }
-        throw new IOException("Node " + node.id() + " has no folder of " + partition);
+        return bytes.toByteArray();
     }
 
     @Override

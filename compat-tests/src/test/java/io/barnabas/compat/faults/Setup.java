@@ -14,6 +14,14 @@ enum Setup {
     FSYNC(Map.of("durability", "fsync")),
     /** Its fault turns eligible leader replicas off, so no other fault may get this cluster. */
     FSYNC_WITHOUT_ELR(FSYNC.settings),
+    /** Logs have dense indexes, and are compacted, scanned and checkpointed within seconds. */
+    QUICK_SCAN(Map.of(
+            "log.index.interval.bytes", "256",
+            "log.cleaner.backoff.ms", "1000",
+            "log.flush.offset.checkpoint.interval.ms", "1000",
+            "log.flush.start.offset.checkpoint.interval.ms", "1000",
+            "log.initial.task.delay.ms", "0",
+            "log.scan.interval.ms", "3000")),
     /** Whatever a node keeps for days by default, it keeps for minutes, so that a soak reaches a steady state. */
     SOAK(Map.ofEntries(
             Map.entry("auto.balance.interval.ms", "1000"),
