@@ -72,6 +72,7 @@ public final class Bench {
                 case "--rounds" -> rounds = Integer.parseInt(arguments[++i]);
                 case "--quick" -> scale = 0.2;
                 case "--tuned" -> System.setProperty(BenchSettings.TUNED, "true");
+                case "--scan" -> System.setProperty(BenchSettings.SCAN, "true");
                 case "--against" -> System.setProperty("barnabas.other.home", arguments[++i]);
                 case "--and-kafka" -> addsKafka = true;
                 case "--rates" ->
@@ -147,8 +148,10 @@ public final class Bench {
         fresh("cluster-idle", FreshStart::idleCluster, 0);
         fresh("partitions-1000", FreshStart::thousandPartitions, 1);
         fresh("partitions-5000", FreshStart::fiveThousandPartitions, 0);
-        if (isWanted(CrowdedRestart.NAME)) {
-            new CrowdedRestart(home, rounds, scale, figures).run(baseline);
+        for (var crowd : CrowdedRestart.CROWDS) {
+            if (isWanted(crowd.name())) {
+                new CrowdedRestart(crowd, home, rounds, scale, figures).run(baseline);
+            }
         }
         if (isWanted(DoctorTime.NAME)) {
             new DoctorTime(home, rounds, scale, figures).run();

@@ -9,6 +9,13 @@ final class BenchSettings {
     /** The system property that {@code --tuned} sets. */
     static final String TUNED = "bench.tuned";
 
+    /** The system property that {@code --scan} sets. */
+    static final String SCAN = "bench.scan";
+
+    /** By default, a new broker scans its empty logs, and then rests for a day. */
+    private static final Map<String, String> ENDLESS_SCAN =
+            Map.of("log.initial.task.delay.ms", "0", "log.scan.interval.ms", "1");
+
     /** From the file that comes with Kafka. */
     private static final Map<String, String> STOCK = Map.of(
             "num.network.threads", "3",
@@ -23,6 +30,9 @@ final class BenchSettings {
         settings.put("num.partitions", "6");
         // The warm-up deletes topics in order to free the disk.
         settings.put("log.segment.delete.delay.ms", "2000");
+        if (Boolean.getBoolean(SCAN)) {
+            settings.putAll(ENDLESS_SCAN);
+        }
         settings.putAll(overrides);
         return settings;
     }

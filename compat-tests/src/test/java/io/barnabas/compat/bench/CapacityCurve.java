@@ -94,7 +94,7 @@ final class CapacityCurve {
             traffic.run(WARM_UP_RATES.get(1), WARM_UP_STEP.multipliedBy(2));
             for (int rate : rates) {
                 var name = String.format(Locale.ROOT, "%s at %,d records/s", NAME, rate);
-                var load = measure(name, cluster, traffic, rate);
+                var load = measure(name, shop, traffic, rate);
                 if (load.perSecond() < KEPT_UP * rate) {
                     figures.warn(name + ": " + product + " fell behind. Such a round has no delays in the table.");
                     break;
@@ -106,14 +106,16 @@ final class CapacityCurve {
             }
             var name = NAME + " at the highest rate";
             double highest =
-                    measure(name, cluster, traffic, SteadyTraffic.UNLIMITED).perSecond();
+                    measure(name, shop, traffic, SteadyTraffic.UNLIMITED).perSecond();
             add(name + ", records/s", product, highest);
             add(name + ", RSS, MiB", product, cluster.cpu().residentMib());
             chart.addHighest(product, highest);
         }
     }
 
-    private DeliveredLoad measure(String name, Contender cluster, SteadyTraffic traffic, int rate) throws Exception {
+    private DeliveredLoad measure(String name, SecuredShop shop, SteadyTraffic traffic, int rate) throws Exception {
+        var cluster = shop.contender();
+        long scannedBefore = shop.requests().scannedBytes();
         var clientsBefore = ClientsCpu.now();
         double brokersBefore = cluster.cpu().withoutJitS();
         var load = traffic.run(rate, scaled(EACH_RATE));
@@ -121,6 +123,10 @@ final class CapacityCurve {
         var product = cluster.product();
         add(name + ", cores of the brokers", product, (cluster.cpu().withoutJitS() - brokersBefore) / load.seconds());
         add(name + ", cores of the clients", product, (clients.totalS() - clientsBefore.totalS()) / load.seconds());
+        if (Boolean.getBoolean(BenchSettings.SCAN) && product == Product.BARNABAS) {
+            double scannedMib = (shop.requests().scannedBytes() - scannedBefore) / (double) (1 << 20);
+            add(name + ", scan of each node, MiB/s", product, scannedMib / cluster.nodeCount() / load.seconds());
+        }
         if (clients.wasFullSince(
                 clientsBefore, load.seconds(), cores.ofClients().size())) {
             figures.warn(name + ": the clients of " + product + " were the limit.");

@@ -13,13 +13,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
- * The CPU time of a clean stop and of the start after it, for a node with 100,000 partitions, a heap of 512 MiB and 10,000
+ * The CPU time of a clean stop and of the start after it, for a node with many partitions, a heap of 512 MiB and 10,000
  * descriptors. Before each stop, every partition gets a record. Kafka takes no part: it keeps a file open for each partition.
  */
-record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
-    static final String NAME = "partitions-100000";
+record CrowdedRestart(Crowd crowd, Path home, int rounds, double scale, Figures figures) {
+    static final List<Crowd> CROWDS = List.of(new Crowd(10, 2), new Crowd(100, 0));
 
-    private static final int TOPICS = 100;
+    private static final int CLOSED_SEGMENTS = 3;
     private static final int PER_TOPIC = 1_000;
     private static final List<String> FEW_DESCRIPTORS = List.of("prlimit", "--nofile=10000");
     /** The controller admits partitions only with room for them to grow. */
@@ -27,6 +27,13 @@ record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
 
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final int ENDED_BY_SIGTERM = 143;
+
+    /** @param rollingTopics in so many of the topics, each record begins a new segment */
+    record Crowd(int topics, int rollingTopics) {
+        String name() {
+            return "partitions-" + topics * PER_TOPIC;
+        }
+    }
 
     void run(Product baseline) throws Exception {
         if (baseline == Product.OTHER_BUILD) {
@@ -36,7 +43,7 @@ record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
                 if (!(e.getCause() instanceof PolicyViolationException)) {
                     throw e;
                 }
-                figures.warn(NAME + ": the other build refuses so many partitions. "
+                figures.warn(crowd.name() + ": the other build refuses so many partitions. "
                         + e.getCause().getMessage());
             }
         }
@@ -44,14 +51,21 @@ record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
     }
 
     private void measure(Product product) throws Exception {
-        var topics = IntStream.range(0, (int) (TOPICS * scale))
+        var topics = IntStream.range(0, (int) (crowd.topics * scale))
                 .mapToObj(number -> "many-" + number)
                 .toList();
         var name = "partitions-" + topics.size() * PER_TOPIC;
         try (var contender = Contender.startedBy(
-                FEW_DESCRIPTORS, List.of(HEAP_TO_CREATE), product, home.resolve(NAME + "-" + product))) {
+                FEW_DESCRIPTORS, List.of(HEAP_TO_CREATE), product, home.resolve(name + "-" + product))) {
+            var rolling = topics.subList(0, (int) Math.ceil(crowd.rollingTopics * scale));
             for (var topic : topics) {
-                Topics.create(contender, topic, PER_TOPIC);
+                Topics.create(
+                        contender, topic, PER_TOPIC, rolling.contains(topic) ? Map.of("segment.ms", "1") : Map.of());
+            }
+            for (var topic : rolling) {
+                for (int i = 0; i < CLOSED_SEGMENTS; i++) {
+                    writeToEach(contender, topic);
+                }
             }
             stop(contender);
             contender.nodes().get(0).addJvmOption("-Xmx512m");

@@ -58,6 +58,15 @@ record ServedRequests(Product product, List<Integer> ports) {
         return total;
     }
 
+    /** What the scans for damage of all nodes have read. Kafka and earlier releases have none. */
+    long scannedBytes() throws IOException {
+        long total = 0;
+        for (int port : product == Product.APACHE_KAFKA ? List.<Integer>of() : ports) {
+            total += sum(page(port).lines().filter(line -> line.startsWith("barnabas_log_scan_bytes_total")));
+        }
+        return total;
+    }
+
     @SuppressWarnings("BanJNDI") // The benchmark has started the node.
     private static long fromBeans(int port) throws IOException, JMException {
         var url = new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi");
@@ -85,10 +94,13 @@ record ServedRequests(Product product, List<Integer> ports) {
     }
 
     static long inPage(String page) {
-        return page.lines()
+        return sum(page.lines()
                 .filter(line -> line.startsWith("kafka_network_requestmetrics_requests_total{"))
-                .filter(KINDS_OF_FETCH.asPredicate().negate())
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .filter(KINDS_OF_FETCH.asPredicate().negate()));
+    }
+
+    private static long sum(Stream<String> samples) {
+        return samples.mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
     }
 }
