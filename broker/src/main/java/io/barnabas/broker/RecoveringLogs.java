@@ -130,6 +130,7 @@ final class RecoveringLogs implements AutoCloseable {
                 .compacted(this::isCompacted)
                 .recordedTopicId(this::topicId)
                 .recordedIn(this::isIn)
+                .pageCacheId(environment::pageCacheId)
                 .minFreeBytes(config.longValue("log.dir.min.free.bytes"))
                 .indispensable(Set.of(config.metadataLogDir()))
                 .whenAllOffline(whenAllOffline)

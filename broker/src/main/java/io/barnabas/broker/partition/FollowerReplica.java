@@ -51,29 +51,35 @@ public final class FollowerReplica {
             long highWatermark,
             long logStartOffset,
             long nowMs,
-            Consumer<String> done) {
+            Consumer<Refusal> done) {
         partition.worker().assertOwner();
         int sizeBytes = batches.remaining();
         // Even if a batch is rejected, those before it are staged and must be written.
         partition.writing().touch();
         var result = stage(batches, leaderEpoch, highWatermark, logStartOffset, nowMs);
         if (result instanceof AppendResult.Rejected rejected) {
-            String reason = rejected.error() + (rejected.message() == null ? "" : ", " + rejected.message());
-            partition.worker().runLast(() -> done.accept(reason));
+            partition.worker().runLast(() -> done.accept(new Refusal(rejected.error(), rejected.message())));
         } else {
             partition.telemetry().replicatedIn(sizeBytes);
             long lastOffset = ((AppendResult.Appended) result).lastOffset();
-            unwritten.add(lastOffset, error -> done.accept(error == ErrorCode.NONE ? null : error.toString()));
+            unwritten.add(lastOffset, error -> done.accept(error == ErrorCode.NONE ? null : new Refusal(error, null)));
             if (partition.leadership().mode() == WriteMode.MIRRORED) {
                 partition.mirroring().forgetExpiredProducers(nowMs);
             }
         }
     }
 
-    /** Whether {@link #append} was refused for what the leader has sent. */
-    public static boolean blamesBatches(String refusal) {
-        return !refusal.startsWith(ErrorCode.KAFKA_STORAGE_ERROR.toString())
-                && !refusal.startsWith(ErrorCode.FENCED_LEADER_EPOCH.toString());
+    /** Why {@link #append} has not written all batches. */
+    public record Refusal(ErrorCode error, String message) {
+        /** Whether the fault lies in what the leader has sent. */
+        public boolean blamesBatches() {
+            return error != ErrorCode.KAFKA_STORAGE_ERROR && error != ErrorCode.FENCED_LEADER_EPOCH;
+        }
+
+        @Override
+        public String toString() {
+            return error + (message == null ? "" : ", " + message);
+        }
     }
 
     private AppendResult stage(

@@ -116,7 +116,7 @@ public final class Maintenance implements AutoCloseable {
 
     private void rollIfShort(TieredReplica replica) {
         if (replica.shouldRoll()) {
-            var unused = replica.changeLog(() -> {
+            var unused = replica.partition().changeLog(() -> {
                 if (replica.shouldRoll() && !replica.log().isGone()) {
                     replica.log()
                             .skipTo(

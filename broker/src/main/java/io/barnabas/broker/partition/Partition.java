@@ -126,9 +126,12 @@ public final class Partition {
      */
     public void acceptMissingStart() throws StorageException {
         long end = new DamagedSegments(log).endOfMissingStart();
-        boolean isUploaded = tierWithPointer() != null && deletableOf(end) >= end;
-        boolean isAlone = leadership.replicas().size() == 1 && tierWithPointer() == null;
-        if (end > log.view().segment(0).baseOffset() && (isUploaded || isAlone)) {
+        boolean isAlone = leadership.replicas().size() == 1;
+        // A compacted log needs all its records on the disk, and would be emptied for a download.
+        boolean isAccepted = tierWithPointer() == null
+                ? isAlone
+                : deletableOf(end) >= end && (isAlone || !log.config().compact());
+        if (end > log.view().segment(0).baseOffset() && isAccepted) {
             new DamagedSegments(log).dropMissingStart(clock.nowMs());
             logStartMoved();
         }

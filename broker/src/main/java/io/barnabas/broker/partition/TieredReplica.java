@@ -1,8 +1,6 @@
 package io.barnabas.broker.partition;
 
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -247,10 +245,5 @@ public final class TieredReplica {
     /** Changes before the fetches are woken. So a fetch that began to wait too late can see that. */
     public int endedDownloads() {
         return endedDownloads.get();
-    }
-
-    /** Changes the log on its worker, while nothing is staged. The change may wait for the disk. */
-    public <T> CompletableFuture<T> changeLog(Callable<T> change) {
-        return partition.changeLog(change);
     }
 }

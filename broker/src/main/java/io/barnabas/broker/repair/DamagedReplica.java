@@ -11,6 +11,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.damage.RepairState;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.segment.SegmentNames;
 
 /** A replica that is damaged or suspect, between the attempts to repair it. {@link LogRepairs} guards it. */
@@ -48,6 +49,10 @@ final class DamagedReplica {
 
     LogDamage damage() {
         return partition.log().view().damage();
+    }
+
+    boolean isWhole() {
+        return new DamagedSegments(partition.log()).isWhole();
     }
 
     List<DamageEvent> events() {

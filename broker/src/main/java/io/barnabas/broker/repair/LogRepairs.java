@@ -265,7 +265,7 @@ public final class LogRepairs implements AutoCloseable {
             return;
         }
         replica.pause = null;
-        if (isGone(replica.partition) || (replica.damage().isEmpty() && !replica.isSuspected)) {
+        if (isGone(replica.partition) || (replica.isWhole() && !replica.isSuspected)) {
             replicas.remove(replica.partition);
             if (replica.left.hidesRecords()) {
                 whenUnrepairedChange.run();

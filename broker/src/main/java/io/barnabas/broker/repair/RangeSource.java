@@ -13,6 +13,9 @@ interface RangeSource {
      */
     record Answer(RangePiece piece, long logStartOffset) {}
 
+    /** Whether its committed records are known to be those of the partition. */
+    boolean isInSync();
+
     /** Like {@code RangeReader.read}. The stage fails if the source cannot tell now. */
     CompletionStage<Answer> read(long fromOffset, long endOffset, long stableOffset);
 }

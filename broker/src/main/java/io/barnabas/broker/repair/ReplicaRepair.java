@@ -81,6 +81,7 @@ final class ReplicaRepair {
         return CompletableFuture.supplyAsync(() -> check(suspects), context.thread())
                 .thenCompose(check -> check.hasFound() ? mark(context, partition, check) : done())
                 .thenCompose(marked -> log.view().damage().isEmpty() ? done() : repair())
+                .thenCompose(repaired -> new DamagedSegments(log).isWhole() ? done() : resumeProducers())
                 .thenApplyAsync(repaired -> new Outcome(hasMended, lost, obstacle), context.thread());
     }
 
@@ -99,6 +100,13 @@ final class ReplicaRepair {
         return CompletableFuture.runAsync(() -> onDisk(log::listSegments), context.thread())
                 .thenCompose(saved -> partition.changeLog(this::prepare))
                 .thenComposeAsync(prepared -> rewriteAll(), context.thread());
+    }
+
+    private CompletionStage<Void> resumeProducers() {
+        return partition.changeLog(() -> {
+            hasMended |= partition.log() == log && new DamagedSegments(log).resumeProducers(nowMs());
+            return null;
+        });
     }
 
     private Void prepare() throws StorageException {

@@ -30,6 +30,11 @@ record ReplicaSource(Peers peers, Partition partition, int brokerId) implements 
                 .thenApply(ReplicaSource::answer);
     }
 
+    @Override
+    public boolean isInSync() {
+        return partition.leadership().isr().contains(brokerId);
+    }
+
     private static Answer answer(ReadReplicaRangeResponse response) {
         var error = ErrorCode.of(response.errorCode());
         if (error != ErrorCode.NONE) {

@@ -133,7 +133,9 @@ final class SegmentRepair {
                 return;
             }
             var piece = reply.answer.piece();
-            var usable = piece.fromOffset() == hole.fromOffset() ? rewrite.usable(piece, hole.endOffset()) : null;
+            var usable = piece.fromOffset() == hole.fromOffset()
+                    ? rewrite.usable(piece, hole.endOffset(), source.isInSync())
+                    : null;
             if (usable != null && usable.endOffset() > hole.fromOffset()) {
                 rewrite.add(usable);
                 copiedBytes += usable.batches().remaining();

@@ -69,6 +69,11 @@ record StoreSource(TieredReplica replica, Executor thread) implements RangeSourc
     }
 
     @Override
+    public boolean isInSync() {
+        return true;
+    }
+
+    @Override
     public String toString() {
         return "the object store";
     }

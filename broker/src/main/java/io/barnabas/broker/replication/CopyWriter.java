@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.partition.FollowerReplica;
 import io.barnabas.broker.partition.StoreAgreement;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
@@ -186,10 +185,10 @@ final class CopyWriter {
                         refusal -> {
                             if (refusal == null) {
                                 copy.errors = 0;
-                            } else if (FollowerReplica.blamesBatches(refusal)) {
-                                refuse(copy, refusal);
+                            } else if (refusal.blamesBatches()) {
+                                refuse(copy, refusal.toString());
                             } else {
-                                pause.accept(copy, refusal);
+                                pause.accept(copy, refusal.toString());
                             }
                             finished.run();
                         });

@@ -73,7 +73,7 @@ final class LogRestart {
     }
 
     private <T> CompletableFuture<T> change(Callable<T> change) {
-        return replica.changeLog(() -> {
+        return replica.partition().changeLog(() -> {
             boolean isSameTier = replica.partition().tier() == replica
                     && replica.pointer().folder().equals(pointer.folder());
             if (!isSameTier || !isWanted.getAsBoolean()) {

@@ -22,6 +22,7 @@ import io.barnabas.storage.remote.UploadIndex;
 import io.barnabas.storage.remote.UploadName;
 import io.barnabas.storage.remote.UploadSummary;
 import io.barnabas.storage.remote.UploadWriter;
+import io.barnabas.storage.repair.BatchWalks;
 
 /** Makes the uploads of one leader, and commits them. One job at a time. */
 final class PartitionUploader {
@@ -177,7 +178,9 @@ final class PartitionUploader {
                     var random = StoreLayout.suffix(context.ids().get());
                     var name = new UploadName(firstOffset, pointer.leaderEpoch(), sequence++, random);
                     return new UploadWriter(
-                            log,
+                            new BatchWalks(
+                                    log,
+                                    pointer.replica().partition().leadership().isReplicated()),
                             context.uploaded(base),
                             name,
                             limitOffset,

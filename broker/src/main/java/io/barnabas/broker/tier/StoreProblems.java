@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.protocol.pacing.LogRateLimit;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.remote.LogChangedException;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -82,7 +83,7 @@ public final class StoreProblems {
         } else if (failure instanceof LogChangedException) {
             LOG.debug("{} of {} begins again: {}", work, subject, failure.getMessage());
         } else {
-            boolean isExpected = failure instanceof IOException;
+            boolean isExpected = failure instanceof IOException || failure instanceof CorruptRecordsException;
             var reason = isExpected
                     ? Objects.toString(failure.getMessage(), failure.toString()).replaceFirst("\\.$", "")
                     : failure.toString();

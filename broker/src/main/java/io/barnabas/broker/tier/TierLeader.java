@@ -101,7 +101,7 @@ public final class TierLeader {
      * @param pauseMs for how long at most no later record is acknowledged or committed
      */
     public CompletableFuture<LogCut> cut(Uuid id, int pauseMs) {
-        return replica.changeLog(() -> {
+        return replica.partition().changeLog(() -> {
             var cut = cuts.note(id, pointer.isCurrent() ? pauseMs : 0, wantedStart.get());
             if (!pointer.isCurrent()) {
                 cuts.close();

@@ -14,6 +14,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.LogDamageRequest;
 import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
+import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,12 +23,15 @@ import org.junit.jupiter.api.Test;
 import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Three replicas have the segments 0, 3, 6 and 9 with three batches each, and lose some of that. Node 1 leads. */
 class DamagedReplicaTest {
     private static final int BATCHES_A_SEGMENT = 3;
     private static final int RECORDS = 12;
     private static final long SCAN_MS = 600_000;
+
+    private static final Path LOG = SimulatedNode.LOG_DIR.resolve(TOPIC + "-0");
 
     private final ScriptedCluster script = new ScriptedCluster(
             1,
@@ -122,7 +126,7 @@ class DamagedReplicaTest {
         check(1);
         script.awaitLeader(2);
         var refusal = assertThrows(AssertionError.class, () -> script.beginReassignment(List.of(1)));
-        assertEquals(ErrorCode.INVALID_REPLICA_ASSIGNMENT.message(), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("only damaged replicas of " + TOPIC + "-0"), refusal::getMessage);
         rewritten.clear();
         awaitReport(1, "4..5 repaired");
         script.reassign(1);
@@ -195,6 +199,39 @@ class DamagedReplicaTest {
         assertAllHave(written);
     }
 
+    @Test
+    void aFollowerKeepsTheRecordsOfAnEpochThatTheLeaderHasLost() {
+        script.stop(1);
+        script.awaitLeader(2);
+        var inHole = List.of("record m", "record n");
+        for (var value : inHole) {
+            script.pass(value.equals("record m") ? 1_000 : 0);
+            script.write(value);
+        }
+        script.bringBack(1);
+        script.awaitAllInSync();
+        script.stop(3);
+        var unused = script.electPreferred(1);
+        script.awaitLeader(1);
+        script.pass(1_000);
+        script.write("record o");
+        script.pass(3_000);
+        script.stop(2);
+        script.stop(1);
+        deleteSegment(1, RECORDS);
+        script.node(1).disk().lose(LOG.resolve(LeaderEpochs.FILE));
+        script.node(1).start();
+        script.node(3).start();
+        script.await(
+                "node 1 has its log", () -> script.node(1).node().partitions().size() == 1);
+        script.replica(1).log().directory().rewritten().add(script.replica(1).name());
+
+        script.awaitLeader(1);
+        script.pass(5_000);
+
+        assertEquals(inHole, script.records(3).subList(RECORDS, RECORDS + 2));
+    }
+
     private void assertAllHave(List<String> records) {
         Stream.of(1, 2, 3).forEach(nodeId -> assertEquals(records, script.records(nodeId), "node " + nodeId));
     }
@@ -203,8 +240,8 @@ class DamagedReplicaTest {
         script.cluster()
                 .committed()
                 .injured()
-                .add(nodeId, script.replica(nodeId).id(), RECORDS + 1);
-        return SimulatedNode.LOG_DIR.resolve(TOPIC + "-0").resolve(SegmentNames.name(segmentOffset, SegmentNames.LOG));
+                .add(nodeId, script.replica(nodeId).id(), 2 * RECORDS);
+        return LOG.resolve(SegmentNames.name(segmentOffset, SegmentNames.LOG));
     }
 
     private void deleteSegment(int nodeId, long baseOffset) {

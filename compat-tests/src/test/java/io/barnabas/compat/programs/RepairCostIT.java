@@ -67,8 +67,7 @@ class RepairCostIT {
                     "segment: %,d bytes; copied: %,d; the source read %,d; since its start, the damaged node read %,d and wrote %,d%n",
                     size, copied, read, io(damaged, "rchar"), written);
             assertEquals(size, copied);
-            // The source reads a batch for its checksum, and again to send it, through a window that reads ahead.
-            assertTrue(read < 3 * size, "The source has read " + read + " bytes");
+            assertTrue(read < 1.5 * size, "The source has read " + read + " bytes");
             assertEquals(1, (double) written / size, 0.5, "segments that the damaged node has written");
         }
     }

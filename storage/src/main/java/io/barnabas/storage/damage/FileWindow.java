@@ -36,6 +36,13 @@ final class FileWindow {
         return window.slice(position - start, bytes);
     }
 
+    /** Takes these bytes into the window if they fit, so that a later look at their start needs no second read. */
+    void readAhead(int from, int end) throws IOException {
+        if (end - from <= window.capacity()) {
+            slice(from, end - from);
+        }
+    }
+
     long checksum(int from, int end) throws IOException {
         var crc = new CRC32C();
         for (int at = from, bytes; at < end; at += bytes) {

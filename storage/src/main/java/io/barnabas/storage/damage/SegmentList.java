@@ -5,6 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 import io.barnabas.protocol.damage.DamageCause;
@@ -45,6 +48,36 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
         public static ListedSegment of(Segment segment, long sizeBytes) {
             var index = segment.transactionIndex().content();
             return new ListedSegment(segment.baseOffset(), sizeBytes, index.entries(), index.checksum());
+        }
+
+        /** An entry that both this segment and its replacement satisfy. The wrong checksum only has an index rebuilt. */
+        public ListedSegment orReplacedBy(Segment replacement) {
+            var next = of(replacement, replacement.sizeBytes());
+            return new ListedSegment(
+                    baseOffset,
+                    Math.min(sizeBytes, next.sizeBytes),
+                    Math.max(aborts, next.aborts),
+                    next.abortsChecksum);
+        }
+    }
+
+    /** An empty file that stands for a rolled segment until that is listed. Its name ends like the {@link #SEAL}. */
+    public record RollNote(long baseOffset, long sizeBytes) {
+        private static final String PREFIX = FILE + "-rolled-";
+        private static final Pattern NAME =
+                Pattern.compile(PREFIX + "(\\d{1,18})-(\\d{1,18})\\" + SegmentNames.DELETED);
+
+        /** Empty for any other file. */
+        public static Optional<RollNote> parse(String fileName) {
+            return Optional.of(fileName)
+                    .filter(name -> name.startsWith(PREFIX))
+                    .map(NAME::matcher)
+                    .filter(Matcher::matches)
+                    .map(found -> new RollNote(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))));
+        }
+
+        public String fileName() {
+            return PREFIX + baseOffset + "-" + sizeBytes + SegmentNames.DELETED;
         }
     }
 

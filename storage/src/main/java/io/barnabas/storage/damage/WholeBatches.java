@@ -150,6 +150,7 @@ public final class WholeBatches {
     }
 
     private boolean hasValidChecksum(Header header) throws IOException {
+        file.readAhead(header.position, header.endPosition);
         return file.checksum(header.position + CHECKED_FROM, header.endPosition) == header.crc;
     }
 

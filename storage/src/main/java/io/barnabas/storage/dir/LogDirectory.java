@@ -58,6 +58,7 @@ public final class LogDirectory {
     private volatile Uuid id;
     private volatile boolean cordoned;
     private volatile boolean hadListsAtShutdown;
+    private volatile boolean hasLostNoWrite;
     private volatile boolean hasUnsavedDeletions;
 
     /**
@@ -101,6 +102,15 @@ public final class LogDirectory {
 
     public void hadListsAtShutdown(boolean hadLists) {
         hadListsAtShutdown = hadLists;
+    }
+
+    /** Whether only the last process has ended, and the operating system has kept all that it wrote. */
+    public boolean hasLostNoWrite() {
+        return hasLostNoWrite;
+    }
+
+    public void hasLostNoWrite(boolean isKnown) {
+        hasLostNoWrite = isKnown;
     }
 
     public DirectReadBlocks directReadBlocks() {

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.checkpoint.DamagedFileException;
@@ -78,6 +81,7 @@ public final class LeaderEpochs {
     }
 
     private final Disk disk;
+    private final EpochsChecksum checksum;
     private Path directory;
     private volatile Entries entries = NONE;
     private boolean unwritten;
@@ -89,6 +93,7 @@ public final class LeaderEpochs {
 
     private LeaderEpochs(Disk disk, Path directory) {
         this.disk = disk;
+        this.checksum = new EpochsChecksum(disk);
         this.directory = directory;
     }
 
@@ -108,6 +113,25 @@ public final class LeaderEpochs {
             loaded.unwritten = true;
         }
         return loaded;
+    }
+
+    /**
+     * Forgets the loaded epochs unless they match their checksum.
+     *
+     * @param names all files in the directory
+     */
+    public synchronized void verify(Collection<String> names) {
+        if (!checksum.matches(names, entries.lines()) && entries.size() > 0) {
+            LOG.warn(
+                    "{} does not match its checksum; the leader epochs are read from the log", directory.resolve(FILE));
+            entries = NONE;
+            rewrite();
+        }
+    }
+
+    /** Whether this file of a partition's directory belongs to the epochs. */
+    public static boolean isChecksum(String name) {
+        return EpochsChecksum.isFile(name);
     }
 
     /** Like {@link #load}, for a file whose content is known from {@link #stored}. */
@@ -166,12 +190,14 @@ public final class LeaderEpochs {
     public synchronized void rewrite() {
         stored = null;
         unwritten = true;
+        checksum.forget();
     }
 
     /** Copies the epochs for another directory; {@link #flush} of the copy writes them there. */
     public LeaderEpochs copyTo(Path otherDirectory) {
         var copy = new LeaderEpochs(disk, otherDirectory);
         copy.publish(entries);
+        copy.checksum.forget();
         return copy;
     }
 
@@ -202,6 +228,18 @@ public final class LeaderEpochs {
             }
             publish(all);
         }
+    }
+
+    /** Adds epochs that begin between the known ones, or earlier than was known. */
+    public void insert(List<EpochStart> found) {
+        var starts = new TreeMap<Integer, Long>();
+        Stream.concat(below(Long.MAX_VALUE).stream(), found.stream())
+                .forEach(start -> starts.merge(start.epoch(), start.offset(), Math::min));
+        var all = NONE;
+        for (var start : starts.entrySet()) {
+            all = assigned(all, start.getKey(), start.getValue());
+        }
+        publish(all);
     }
 
     private static Entries assigned(Entries entries, int epoch, long start) {
@@ -304,7 +342,9 @@ public final class LeaderEpochs {
         var now = entries;
         hasDraft = false;
         stored = null;
+        checksum.delete(directory);
         CheckpointText.write(disk, directory.resolve(FILE), now.lines());
+        checksum.write(directory, now.lines());
         stored = now;
         unwritten = false;
         return true;
@@ -336,7 +376,9 @@ public final class LeaderEpochs {
         if (hasDraft) {
             var file = directory.resolve(FILE);
             stored = null;
+            checksum.delete(directory);
             disk.rename(Disk.temporaryOf(file), file);
+            checksum.write(directory, entries.lines());
         }
     }
 

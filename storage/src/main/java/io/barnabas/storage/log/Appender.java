@@ -21,6 +21,7 @@ final class Appender {
     private final SegmentChain chain;
     private final ProducerLedger producers;
     private final LeaderEpochs epochs;
+    private final UnlistedSegments unlisted;
     private final ArrayList<ByteBuffer> unjournaled = new ArrayList<>(0);
     /**
      * Disk space that a new segment may need: three files with their directory entries, and in a new log also the files
@@ -34,7 +35,13 @@ final class Appender {
     private long unwrittenRecords;
     private long unwrittenBytes;
 
-    Appender(TopicPartition partition, SegmentChain chain, ProducerLedger producers, LeaderEpochs epochs) {
+    Appender(
+            TopicPartition partition,
+            SegmentChain chain,
+            ProducerLedger producers,
+            LeaderEpochs epochs,
+            UnlistedSegments unlisted) {
+        this.unlisted = unlisted;
         this.partition = partition;
         this.chain = chain;
         this.producers = producers;
@@ -149,7 +156,9 @@ final class Appender {
 
     /** Ends the active segment after writing its staged batches. */
     void roll(long newBaseOffset, long nowMs) throws IOException {
+        var closed = chain.active();
         if (chain.roll(newBaseOffset, nowMs)) {
+            unlisted.rolled(closed);
             producers.takeSnapshot(newBaseOffset, false);
         }
     }

@@ -24,13 +24,12 @@ final class CompactedSegments {
         if (log.gone || log.follower != null || log.truncations != truncationsBefore || !log.chain.hasRolled(old)) {
             return false;
         }
-        if (!log.damage.isEmpty()) {
+        if (!log.damage.isEmpty() || !log.producers.isComplete()) {
             // The compaction may have taken missing records for a gap.
             return false;
         }
         log.context.directory().ensureOnline();
-        secureProducersAfter(old, nowMs);
-        return swap(old, cleaned, log.damage, nowMs);
+        return secureProducersAfter(old, nowMs) && swap(old, cleaned, log.damage, nowMs);
     }
 
     /**
@@ -39,8 +38,7 @@ final class CompactedSegments {
      * @param damage that of the log afterwards
      */
     boolean swap(List<Segment> old, Segment cleaned, LogDamage damage, long nowMs) throws StorageException {
-        if (!log.segmentList.beginChange(
-                cleaned.baseOffset(), old.get(old.size() - 1).baseOffset() + 1)) {
+        if (!log.segmentList.beginSwap(cleaned, old.get(old.size() - 1).baseOffset() + 1)) {
             return false;
         }
         var directory = log.context.directory();
@@ -71,15 +69,17 @@ final class CompactedSegments {
      * A recovery that began with an older snapshot would miss the markers that compaction removes, and their
      * transactions would stay open forever. A full disk does not stop the compaction, which may be what frees it.
      */
-    private void secureProducersAfter(List<Segment> old, long nowMs) throws StorageException {
+    private boolean secureProducersAfter(List<Segment> old, long nowMs) throws StorageException {
         var segments = log.chain.all();
         long end = segments.get(segments.indexOf(old.get(old.size() - 1)) + 1).baseOffset();
         try {
-            ProducerRebuild.ensureSnapshot(log.producers, segments, log.localStartOffset, end, nowMs);
+            return ProducerRebuild.ensureSnapshot(
+                    log.producers, log.producerSource(log.chain.nextOffset()), end, nowMs);
         } catch (IOException e) {
             if (!log.context.directory().isFullOrOutOfDescriptors(e)) {
                 throw log.failed("write the producer snapshot of", e);
             }
+            return true;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.segment.Segment;
@@ -78,6 +79,53 @@ public final class DamagedSegments {
             return log.producers.earlier(log.localStartOffset, Math.max(offset, log.localStartOffset), nowMs);
         } catch (IOException e) {
             throw log.context.directory().failUnlessOutOfDescriptors("Cannot read the producers of " + owner, e);
+        }
+    }
+
+    /** Each transaction that begins below this offset has its marker, committed or not. Any thread. */
+    public long decidedEndOffset() {
+        return log.decidedEndOffset;
+    }
+
+    /** Whether the log has no known damage, and knows its producers. Any thread. */
+    public boolean isWhole() {
+        return log.view.damage().isEmpty() && log.producers.isComplete();
+    }
+
+    /**
+     * Reads the producers again if damage has hidden them, and is now repaired or deleted.
+     *
+     * @return whether they have become known
+     */
+    public boolean resumeProducers(long nowMs) throws StorageException {
+        var unknownFrom = log.producers.unknownFrom();
+        if (log.gone
+                || unknownFrom.isEmpty()
+                || log.damage
+                        .firstBetween(Math.max(unknownFrom.getAsLong(), log.localStartOffset), Long.MAX_VALUE)
+                        .isPresent()) {
+            return false;
+        }
+        try {
+            log.rebuildProducers(log.chain.nextOffset(), nowMs);
+        } catch (IOException e) {
+            log.producers.stopAt(log.localStartOffset);
+            throw log.context.directory().failUnlessFull("Cannot read the producers of " + owner, e);
+        } finally {
+            log.publish();
+        }
+        return log.producers.isComplete();
+    }
+
+    /** Corrects the leader epochs, which may have been read from the batches around a hole. Durable when it returns. */
+    public void learnEpochs(List<EpochStart> found, int truncationsBefore) throws StorageException {
+        if (!found.isEmpty() && !log.gone && log.truncations == truncationsBefore) {
+            log.epochs.insert(found);
+            try {
+                log.epochs.flush();
+            } catch (IOException e) {
+                throw log.context.directory().failUnlessFull("Cannot write the leader epochs of " + owner, e);
+            }
         }
     }
 

@@ -33,6 +33,7 @@ final class LogState {
     final Flusher flusher;
     final RecoveryCheckpoint recoveryCheckpoint;
     final SegmentListFile segmentList;
+    final UnlistedSegments unlisted;
 
     volatile LogConfig config;
     volatile LogView view;
@@ -86,6 +87,9 @@ final class LogState {
      */
     volatile long checkpointedStart;
 
+    /** {@link ProducerLedger#decidedEndOffset}, at least as new as the {@link #view} that was read before it. */
+    volatile long decidedEndOffset;
+
     volatile TieredRange tiered = TieredRange.NONE;
     /** See {@link PartitionLog#pauseCompaction}. */
     volatile boolean compactionPaused;
@@ -114,7 +118,8 @@ final class LogState {
         this.producers = loaded.producers();
         producers.belongTo(this);
         this.epochs = loaded.epochs();
-        this.appender = new Appender(context.partition(), chain, producers, epochs);
+        this.unlisted = new UnlistedSegments(context, loaded.rollNotes());
+        this.appender = new Appender(context.partition(), chain, producers, epochs, unlisted);
         this.localStartOffset = loaded.logStartOffset();
         this.checkpointedStart = loaded.logStartOffset();
         this.highWatermark = Math.min(Math.max(highWatermark, localStartOffset), loaded.nextOffset());
@@ -138,6 +143,7 @@ final class LogState {
         if (!damage.isEmpty()) {
             context.directory().suspects().add(partition(), SuspectLogs.NO_OFFSET);
         }
+        suspectWhatHidesProducers();
     }
 
     /**
@@ -194,6 +200,7 @@ final class LogState {
         long firstUnstable = producers.firstUnstableOffset();
         long lastStable =
                 firstUnstable < 0 ? highWatermark : Math.min(highWatermark, Math.max(firstUnstable, localStartOffset));
+        decidedEndOffset = producers.decidedEndOffset();
         view = chain.view(logStartOffset(), localStartOffset, highWatermark, lastStable, damage);
     }
 
@@ -223,9 +230,25 @@ final class LogState {
 
     /** Rebuilds the producer state for the new log end after a truncation. */
     void rebuildProducers(long endOffset, long nowMs) throws IOException {
-        ProducerRebuild.rebuild(
-                producers, chain.all(), localStartOffset, endOffset, Collections.emptySortedSet(), nowMs);
+        boolean wasComplete = producers.isComplete();
+        ProducerRebuild.rebuild(producers, producerSource(endOffset), Collections.emptySortedSet(), nowMs);
         producers.highWatermark(highWatermark);
+        if (!wasComplete) {
+            // Transaction indexes may have grown.
+            segmentList.markStale();
+        }
+        suspectWhatHidesProducers();
+    }
+
+    ProducerRebuild.Source producerSource(long endOffset) {
+        long compactedBelow = Math.max(cleanedOffset, compactionReach);
+        return new ProducerRebuild.Source(chain.all(), localStartOffset, endOffset, compactedBelow, damage);
+    }
+
+    private void suspectWhatHidesProducers() {
+        producers
+                .unknownFrom()
+                .ifPresent(offset -> context.directory().suspects().add(partition(), offset));
     }
 
     /** See {@link PartitionLog#summary}. */
@@ -237,6 +260,7 @@ final class LogState {
                 || active.sizeBytes() == 0
                 || active.hasWrongIndex()
                 || stored.isEmpty()
+                || !producers.isComplete()
                 || !topicId.isDurable()) {
             return Optional.empty();
         }

@@ -53,7 +53,8 @@ public final class LogSwap {
                 from.epochs,
                 from.producers,
                 from.damage,
-                null);
+                null,
+                from.unlisted.notes());
         return PartitionLog.of(new LogState(
                         context,
                         from.topicId.in(context.path()),
@@ -190,7 +191,8 @@ public final class LogSwap {
                 source.epochs.copyTo(path),
                 source.producers,
                 LogDamage.NONE,
-                null);
+                null,
+                List.of());
         var state = new LogState(
                 context,
                 copy.topicId.in(path),

@@ -80,7 +80,8 @@ public final class PartitionLog {
     public static PartitionLog create(LogContext context, Uuid topicId, LogConfig config, long nowMs) {
         var empty = List.of(Segment.create(context.directory().files(), context.path(), 0, nowMs));
         var epochs = LeaderEpochs.empty(context.disk(), context.path());
-        var loaded = new LoadedLog(empty, 0, 0, 0, epochs, ledger(context), LogDamage.NONE, SegmentList.EMPTY);
+        var loaded =
+                new LoadedLog(empty, 0, 0, 0, epochs, ledger(context), LogDamage.NONE, SegmentList.EMPTY, List.of());
         var idFile = TopicIdFile.of(context.disk(), context.path(), topicId);
         return new PartitionLog(new LogState(context, idFile, config, loaded, 0, NEVER_CLEANED, false, nowMs));
     }
@@ -120,7 +121,7 @@ public final class PartitionLog {
         var epochs = summary != null
                 ? LeaderEpochs.known(context.disk(), context.path(), summary.epochs())
                 : LeaderEpochs.load(context.disk(), context.path());
-        var loaded = loader.load(epochs, ledger(context), summary);
+        var loaded = loader.load(epochs, ledger(context), summary, cleanedOffset);
         var idFile = summary != null
                 ? TopicIdFile.known(context.disk(), context.path(), summary.topicId())
                 : TopicIdFile.load(context.disk(), context.path(), cleanShutdown);

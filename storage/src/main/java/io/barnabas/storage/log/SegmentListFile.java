@@ -3,6 +3,7 @@ package io.barnabas.storage.log;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Optional;
 
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.damage.SegmentList.ListedSegment;
@@ -10,6 +11,7 @@ import io.barnabas.storage.file.DescriptorShortage;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.ForceFailedException;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,7 @@ final class SegmentListFile {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentListFile.class);
 
     private final LogState log;
+    private final UnlistedSegments unlisted;
     /** Whether the log has changed since the file was written, in another way than by a roll. */
     private volatile boolean isStale;
 
@@ -36,6 +39,7 @@ final class SegmentListFile {
     /** @param stored what the file has; null if that is not known */
     SegmentListFile(LogState log, SegmentList stored) {
         this.log = log;
+        this.unlisted = log.unlisted;
         this.mayBeSealed = stored == null || !stored.equals(SegmentList.EMPTY);
         var view = log.view;
         this.listedEndOffset = view.active().baseOffset();
@@ -63,10 +67,25 @@ final class SegmentListFile {
      *
      * @return false if there is no file descriptor for this, so that the change must wait
      */
-    synchronized boolean beginChange(long fromOffset, long endOffset) throws StorageException {
+    boolean beginChange(long fromOffset, long endOffset) throws StorageException {
+        return begin(fromOffset, endOffset, Optional.empty());
+    }
+
+    /** Like {@link #beginChange}. A segment with the base offset of the replacement exists throughout, and stays listed. */
+    boolean beginSwap(Segment replacement, long endOffset) throws StorageException {
+        return begin(replacement.baseOffset(), endOffset, Optional.of(replacement));
+    }
+
+    private synchronized boolean begin(long fromOffset, long endOffset, Optional<Segment> replacement)
+            throws StorageException {
+        long first = log.view.segment(log.view.segmentOf(fromOffset)).baseOffset();
         try {
+            unlisted.forget(replacement.isPresent() ? first + 1 : first, endOffset);
+            if (replacement.isPresent()) {
+                unlisted.shrink(first, replacement.get().sizeBytes());
+            }
             if (mayBeSealed) {
-                unlist(fromOffset, endOffset);
+                unlist(first, endOffset, replacement);
             }
             isChanging = true;
             return true;
@@ -79,13 +98,16 @@ final class SegmentListFile {
         }
     }
 
-    private void unlist(long fromOffset, long endOffset) throws IOException {
-        var view = log.view;
-        var now = listOf(view, Math.min(listedEndOffset, log.flusher.completeUpTo()), false);
-        long first = view.segment(view.segmentOf(fromOffset)).baseOffset();
-        var kept = now.segments().stream()
-                .filter(each -> each.baseOffset() < first || each.baseOffset() >= endOffset)
-                .toList();
+    private void unlist(long first, long endOffset, Optional<Segment> replacement) throws IOException {
+        var now = listOf(log.view, Math.min(listedEndOffset, log.flusher.completeUpTo()), false);
+        var kept = new ArrayList<ListedSegment>();
+        for (var each : now.segments()) {
+            if (each.baseOffset() < first || each.baseOffset() >= endOffset) {
+                kept.add(each);
+            } else if (each.baseOffset() == first) {
+                replacement.map(each::orReplacedBy).ifPresent(kept::add);
+            }
+        }
         var disk = log.context.disk();
         if (!tryToWrite(new SegmentList(kept, now.damage()))) {
             // This needs no space, and a deletion is what frees some.
@@ -165,6 +187,7 @@ final class SegmentListFile {
                     disk.write(path.resolve(SegmentList.SEAL), new byte[0]);
                     disk.forceDirectory(path);
                 }
+                unlisted.forget(0, view.segment(view.segmentOf(endOffset)).baseOffset());
             }
         } catch (IOException e) {
             throw directory.failUnlessFull("Cannot list the segments of " + log.partition(), e);

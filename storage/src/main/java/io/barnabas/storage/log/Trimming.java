@@ -109,7 +109,7 @@ final class Trimming {
                 // After a crash, the log may begin with any of these segments.
                 for (var first : segments.subList(1, count + 1)) {
                     ProducerRebuild.ensureSnapshot(
-                            log.producers, segments, log.localStartOffset, first.baseOffset(), nowMs);
+                            log.producers, log.producerSource(log.chain.nextOffset()), first.baseOffset(), nowMs);
                 }
                 log.producers.leaveToStore(offset);
             }

@@ -154,6 +154,7 @@ final class Truncation {
             log.cutting = true;
             try {
                 noteCut(end);
+                log.unlisted.forget(log.view.active().baseOffset(), Long.MAX_VALUE);
                 log.chain.forgetStaged(end, nowMs + log.config.fileDeleteDelayMs());
                 log.flusher.truncatedTo(end, log.chain.active().baseOffset());
                 // An epoch that begins at the log end stays: it may be the one in which this broker leads now.

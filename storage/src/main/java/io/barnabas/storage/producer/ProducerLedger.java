@@ -38,6 +38,8 @@ public final class ProducerLedger {
     /** With fewer producers, only {@link #expire} looks for expired ones. */
     private static final int FIRST_SWEEP_PRODUCERS = 10_000;
 
+    private static final long ALL_KNOWN = Long.MAX_VALUE;
+
     private final ProducerRules rules;
     private final ProducerMemory memory;
     private final ProducerSnapshots snapshots;
@@ -54,6 +56,7 @@ public final class ProducerLedger {
     private long reloadedMs;
     private int sweepProducers = FIRST_SWEEP_PRODUCERS;
     private boolean continuesStore;
+    private volatile long unknownFrom = ALL_KNOWN;
     /** The batches below it came from a backup; 0 if there are none. */
     private long restoredEndOffset;
 
@@ -90,7 +93,9 @@ public final class ProducerLedger {
 
     /** Writes a snapshot of the current state into another directory, durably, to prepare {@link #moveTo}. */
     public void copyTo(Path directory, long offset) throws IOException {
-        snapshots.in(directory).write(offset, producers.values(), true);
+        if (isComplete()) {
+            snapshots.in(directory).write(offset, producers.values(), true);
+        }
         if (continuesStore) {
             snapshots.tieredFile().copyTo(directory);
         }
@@ -161,6 +166,11 @@ public final class ProducerLedger {
 
     private ProducerCheck check(
             RecordBatch batch, ProducerState state, long guard, short transactionVersion, Source source) {
+        if (!isComplete()) {
+            return source == Source.REPLICATION
+                    ? ProducerCheck.ACCEPT
+                    : rules.reject(ErrorCode.KAFKA_STORAGE_ERROR, batch, "must wait for the repair of the log");
+        }
         if (state == null
                 && source != Source.REPLICATION
                 && !batch.isControl()
@@ -223,6 +233,9 @@ public final class ProducerLedger {
      * @throws CorruptRecordsException if a marker cannot be read
      */
     public Optional<CompletedTransaction> update(RecordBatch batch) {
+        if (!isComplete()) {
+            return Optional.empty();
+        }
         if (restoredEndOffset > 0 && endOffset <= restoredEndOffset && batch.baseOffset() >= restoredEndOffset) {
             forgetBatchesBelow(restoredEndOffset);
         }
@@ -343,7 +356,33 @@ public final class ProducerLedger {
 
     /** First offset of the oldest transaction that has no marker below the high watermark; −1 if there is none. */
     public long firstUnstableOffset() {
-        return unstable.firstOffset();
+        long first = unstable.firstOffset();
+        return isComplete() || (first >= 0 && first < unknownFrom) ? first : unknownFrom;
+    }
+
+    /** The outcome of every transactional batch below this offset is known. */
+    public long decidedEndOffset() {
+        long first = unstable.firstOpenOffset();
+        return first < 0 ? unknownFrom : Math.min(first, unknownFrom);
+    }
+
+    /**
+     * Notes that damage hides batches from an offset on. Until the next {@link #reload}, the ledger ignores further batches,
+     * writes no snapshot, and counts every later record as unstable.
+     */
+    public void stopAt(long offset) {
+        unknownFrom = offset;
+    }
+
+    /** The argument of {@link #stopAt}. Thread-safe. */
+    public OptionalLong unknownFrom() {
+        long offset = unknownFrom;
+        return offset == ALL_KNOWN ? OptionalLong.empty() : OptionalLong.of(offset);
+    }
+
+    /** False after {@link #stopAt}. */
+    public boolean isComplete() {
+        return unknownFrom == ALL_KNOWN;
     }
 
     /** Sets the high watermark. Transactions whose markers are below it no longer hold back the last stable offset. */
@@ -424,11 +463,13 @@ public final class ProducerLedger {
     public long reload(long logStartOffset, long logEndOffset, long nowMs) throws IOException {
         reloadedMs = nowMs;
         snapshots.keepWithin(lastUselessSnapshot(logStartOffset), logEndOffset);
+        boolean wasComplete = isComplete();
+        unknownFrom = ALL_KNOWN;
         if (producers.isEmpty() && unstable.isEmpty() && endOffset > logEndOffset) {
             // There is nothing to forget. A snapshot would bring back transactions that have ended since.
             endOffset = logEndOffset;
         }
-        if (endOffset == logEndOffset) {
+        if (wasComplete && endOffset == logEndOffset) {
             logStartOffset(logStartOffset);
         } else {
             forget();
@@ -544,6 +585,7 @@ public final class ProducerLedger {
         forgetStore();
         snapshots.cutAbove(-1);
         lastSnapshotOffset = 0;
+        unknownFrom = ALL_KNOWN;
         endOffset = offset;
     }
 
@@ -557,7 +599,7 @@ public final class ProducerLedger {
      */
     public boolean takeSnapshot(long offset, boolean durable) throws IOException {
         endOffset = offset;
-        if (offset <= lastSnapshotOffset) {
+        if (offset <= lastSnapshotOffset || !isComplete()) {
             return false;
         }
         snapshots.write(offset, producers.values(), durable);
@@ -595,6 +637,22 @@ public final class ProducerLedger {
     /** Deletes the snapshots above the new end of a truncated log. Call this before {@link #reload}. */
     public void cutSnapshotsAbove(long logEndOffset) throws IOException {
         snapshots.cutAbove(logEndOffset);
+    }
+
+    /**
+     * Deletes the snapshots from before a compaction, if {@link #reload} would take one with an open transaction. Its
+     * marker may be gone, so that it would never end.
+     */
+    public void dropCompactedSnapshots(long cleanedOffset, long upToOffset) throws IOException {
+        if (!continuesStore
+                && hasSnapshotBelow(cleanedOffset)
+                && snapshots
+                        .load(-1, upToOffset)
+                        .filter(found -> found.offset() < cleanedOffset)
+                        .filter(found -> found.producers().stream().anyMatch(ProducerState::inTransaction))
+                        .isPresent()) {
+            snapshots.deleteBefore(cleanedOffset);
+        }
     }
 
     public void deleteSnapshotsBefore(long offset) throws IOException {

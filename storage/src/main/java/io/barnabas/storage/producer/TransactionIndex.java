@@ -65,6 +65,11 @@ public final class TransactionIndex {
         content = new Content(allEntries.remaining() / ENTRY_SIZE_BYTES, checksum.getValue());
     }
 
+    /** Whether all entries have earlier markers. Precondition: the index is new, or {@link #isSane} has read it. */
+    public boolean endsBefore(long markerOffset) {
+        return lastOffset < markerOffset;
+    }
+
     /** Adds an aborted transaction. Throws IllegalArgumentException if its marker is not above the last one. */
     public void append(AbortedTransaction transaction) throws IOException {
         if (lastOffset >= transaction.lastOffset()) {
@@ -196,6 +201,7 @@ public final class TransactionIndex {
                 return false;
             }
             previous = transaction.lastOffset();
+            lastOffset = previous;
         }
         return true;
     }

@@ -44,12 +44,17 @@ final class UnstableTransactions {
 
     /** First offset of the oldest of these transactions; −1 if there is none. */
     long firstOffset() {
-        long undecided = open.isEmpty() ? -1 : open.firstKey();
+        long undecided = firstOpenOffset();
         long undelivered = unreplicated.isEmpty() ? -1 : unreplicated.firstKey();
         if (undecided < 0 || undelivered < 0) {
             return Math.max(undecided, undelivered);
         }
         return Math.min(undecided, undelivered);
+    }
+
+    /** First offset of the oldest transaction without a marker; −1 if there is none. */
+    long firstOpenOffset() {
+        return open.isEmpty() ? -1 : open.firstKey();
     }
 
     void clear() {

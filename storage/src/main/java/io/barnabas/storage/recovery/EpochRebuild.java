@@ -1,6 +1,7 @@
 package io.barnabas.storage.recovery;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.storage.epoch.LeaderEpochs;
@@ -23,12 +24,17 @@ final class EpochRebuild {
      * with the epoch that the next segment begins with.
      *
      * @param epochs empty; receives the epochs
+     * @return the indexes of the segments in which damage may hide an epoch
      */
-    static void rebuild(LeaderEpochs epochs, List<Segment> segments, long endOffset) throws IOException {
+    static List<Integer> rebuild(LeaderEpochs epochs, List<Segment> segments, long endOffset) throws IOException {
+        var damaged = new ArrayList<Integer>(0);
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < endOffset; i++) {
             int next = i + 1 < segments.size() ? firstEpoch(segments.get(i + 1)) : UNKNOWN;
-            read(epochs, segments.get(i), next, endOffset);
+            if (!read(epochs, segments.get(i), next, endOffset)) {
+                damaged.add(i);
+            }
         }
+        return damaged;
     }
 
     private static int firstEpoch(Segment segment) throws IOException {
@@ -37,16 +43,23 @@ final class EpochRebuild {
         }
     }
 
-    private static void read(LeaderEpochs epochs, Segment segment, int next, long endOffset) throws IOException {
+    /** Returns false if bytes that are no batch end the search. */
+    private static boolean read(LeaderEpochs epochs, Segment segment, int next, long endOffset) throws IOException {
         try (var headers = headers(segment)) {
-            while (headers != null && headers.next() && headers.baseOffset() < endOffset) {
+            int position = 0;
+            while (headers != null && headers.next()) {
+                if (headers.baseOffset() >= endOffset) {
+                    return true;
+                }
                 if (headers.leaderEpoch() > epochs.latest().orElse(NONE)) {
                     epochs.assign(headers.leaderEpoch(), headers.baseOffset());
                 }
                 if (headers.leaderEpoch() == next) {
-                    return;
+                    return true;
                 }
+                position = headers.endPosition();
             }
+            return position == segment.sizeBytes();
         }
     }
 

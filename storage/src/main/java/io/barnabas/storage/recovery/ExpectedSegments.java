@@ -16,6 +16,7 @@ import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.damage.SegmentList.ListedSegment;
+import io.barnabas.storage.damage.SegmentList.RollNote;
 import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.segment.Segment;
@@ -30,7 +31,12 @@ final class ExpectedSegments {
     private final LogDirectory logDirectory;
     private final Path directory;
     private final SegmentList list;
+    private final List<RollNote> notes;
     private final Map<Long, ListedSegment> closed = new HashMap<>();
+
+    /** The sizes of the segments that were rolled, but perhaps not flushed. */
+    private final Map<Long, Long> rolled = new HashMap<>();
+
     private final Set<Long> missing = new HashSet<>();
     private final List<DamagedRange> found = new ArrayList<>();
     /** Whether the file is as it should be for these segments, and has its seal. */
@@ -49,6 +55,8 @@ final class ExpectedSegments {
         // On a full disk, operators delete all files that end like the seal.
         list = isSealed || (cleanShutdown && logDirectory.hadListsAtShutdown()) ? stored : stored.withoutSegments();
         isUpToDate = exists ? isSealed && !stored.equals(SegmentList.EMPTY) : !isSealed;
+        notes = names.stream().flatMap(name -> RollNote.parse(name).stream()).toList();
+        notes.forEach(note -> rolled.merge(note.baseOffset(), note.sizeBytes(), Math::min));
         list.segments().stream()
                 .filter(each -> each.sizeBytes() != SegmentList.GROWING)
                 .forEach(each -> closed.put(each.baseOffset(), each));
@@ -69,6 +77,7 @@ final class ExpectedSegments {
      */
     void standInForMissing(Set<String> names, long logStartOffset) throws IOException {
         var expected = new TreeSet<>(closed.keySet());
+        expected.addAll(rolled.keySet());
         list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
         if (expected.isEmpty()) {
             return;
@@ -99,7 +108,19 @@ final class ExpectedSegments {
 
     /** Whether a segment was complete on stable storage, so that a crash does not explain any flaw in it. */
     boolean wasComplete(long base) {
-        return closed.containsKey(base) || !list.damage().inSegment(base).isEmpty();
+        return closed.containsKey(base)
+                || missing.contains(base)
+                || !list.damage().inSegment(base).isEmpty();
+    }
+
+    /** Whether a segment that is not listed was rolled, and the operating system has kept what was written to it. */
+    boolean wasWritten(long base) {
+        return logDirectory.hasLostNoWrite() && rolled.containsKey(base);
+    }
+
+    /** Whether a later segment must have followed this one. */
+    boolean wasRolled(long base) {
+        return closed.containsKey(base) || rolled.containsKey(base);
     }
 
     /** False if the transaction index of a segment is not the listed one. Precondition: it was found to be sane. */
@@ -126,7 +147,8 @@ final class ExpectedSegments {
             throws IOException {
         long base = segment.baseOffset();
         var listed = closed.get(base);
-        long sizeBytes = Math.max(segment.sizeBytes(), listed == null ? 0 : listed.sizeBytes());
+        long sizeBytes = Math.max(
+                segment.sizeBytes(), listed != null ? listed.sizeBytes() : wasWritten(base) ? rolled.get(base) : 0);
         if (missing.contains(base) && (listed == null || sizeBytes > 0)) {
             found.add(new DamagedRange(base, base, nextBase, DamagedRange.NO_POSITION, DamageCause.MISSING_FILE));
         } else if (hasBadBytes || sizeBytes > segment.sizeBytes()) {
@@ -140,6 +162,11 @@ final class ExpectedSegments {
         if ((isReindexed || missing.contains(base)) && mayHaveHadAborts && isDamaged) {
             found.add(DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX));
         }
+    }
+
+    /** Notes damage that the start has found in another way. */
+    void add(List<DamagedRange> ranges) {
+        found.addAll(ranges);
     }
 
     private static List<DamagedRange> damageOf(WholeBatches.Extent extent) throws IOException {
@@ -163,6 +190,22 @@ final class ExpectedSegments {
                 .with(found)
                 .without(range -> !bases.contains(range.segmentOffset()))
                 .below(nextOffset);
+    }
+
+    /** Deletes the notes that are no longer needed or true, and returns the others. */
+    List<RollNote> keepNotesOf(List<Segment> segments) throws IOException {
+        var kept = new ArrayList<RollNote>(0);
+        for (var note : notes) {
+            long base = note.baseOffset();
+            boolean isClosed =
+                    segments.subList(0, segments.size() - 1).stream().anyMatch(segment -> segment.baseOffset() == base);
+            if (isClosed && !closed.containsKey(base)) {
+                kept.add(note);
+            } else {
+                logDirectory.disk().delete(directory.resolve(note.fileName()));
+            }
+        }
+        return kept;
     }
 
     /** What the file has; null if it must be written in any case. */

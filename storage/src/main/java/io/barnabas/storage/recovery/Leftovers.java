@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.storage.damage.SegmentList;
+import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.SegmentNames;
@@ -31,7 +32,10 @@ final class Leftovers {
     }
 
     private static boolean isDeleted(String name) {
-        return name.endsWith(SegmentNames.DELETED) && !name.equals(SegmentList.SEAL);
+        return name.endsWith(SegmentNames.DELETED)
+                && !name.equals(SegmentList.SEAL)
+                && !LeaderEpochs.isChecksum(name)
+                && SegmentList.RollNote.parse(name).isEmpty();
     }
 
     private static void remove(Disk disk, Path directory, List<String> names) throws IOException {

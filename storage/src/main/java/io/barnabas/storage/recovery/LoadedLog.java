@@ -23,4 +23,5 @@ public record LoadedLog(
         LeaderEpochs epochs,
         ProducerLedger producers,
         LogDamage damage,
-        SegmentList listed) {}
+        SegmentList listed,
+        List<SegmentList.RollNote> rollNotes) {}

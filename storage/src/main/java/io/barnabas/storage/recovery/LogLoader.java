@@ -9,6 +9,9 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.storage.checkpoint.PartitionMetadataFile;
+import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.OpenFiles;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the log in one partition directory. After a clean shutdown the files are trusted, if the
  * last segment ends with a whole batch. Otherwise every segment that
- * reaches above the recovery point is read through, and the log ends at the first bad batch. One thread per partition;
+ * reaches above the recovery point is read through, and the log ends at the first bad batch that the crash may explain. One thread per partition;
  * different partitions can be loaded at the same time.
  */
 public final class LogLoader {
@@ -83,8 +86,12 @@ public final class LogLoader {
         this.scannedBytes = scannedBytes;
     }
 
-    /** @param known null, or a summary that fits the files */
-    public LoadedLog load(LeaderEpochs epochs, ProducerLedger producers, LogSummary known) throws IOException {
+    /**
+     * @param known null, or a summary that fits the files
+     * @param cleanedOffset below which the log was compacted
+     */
+    public LoadedLog load(LeaderEpochs epochs, ProducerLedger producers, LogSummary known, long cleanedOffset)
+            throws IOException {
         var listed = files.disk().list(directory);
         var names = new TreeSet<>(Leftovers.clear(files.disk(), directory, listed));
         // A leftover of a compaction may have replaced the segment.
@@ -94,6 +101,7 @@ public final class LogLoader {
         }
         expected = new ExpectedSegments(logDirectory, directory, names, cleanShutdown);
         expected.standInForMissing(names, logStartCheckpoint);
+        epochs.verify(names);
         boolean epochsKnown = epochs.size() > 0;
         loadSegments(names, epochs, producers);
         if (!epochsKnown && rebuilt.size() + reindexed.size() < segments.size()) {
@@ -136,7 +144,10 @@ public final class LogLoader {
         long logStart = Math.max(logStartCheckpoint, segments.get(0).baseOffset());
         if (epochs.firstOffset() > logStart) {
             var earlier = LeaderEpochs.empty(files.disk(), directory);
-            EpochRebuild.rebuild(earlier, segments, epochs.firstOffset());
+            for (int i : EpochRebuild.rebuild(earlier, segments, epochs.firstOffset())) {
+                long end = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : nextOffset;
+                expected.check(segments.get(i), end, false, true, names);
+            }
             epochs.prepend(earlier);
         }
         epochs.truncateFromEnd(nextOffset);
@@ -146,11 +157,17 @@ public final class LogLoader {
         var damage = expected.damage(segments, nextOffset);
         // The repair fills these indexes, when it has all markers.
         reindexed.removeIf(base -> !damage.inSegment(base).isEmpty());
-        ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
+        var source = new ProducerRebuild.Source(segments, logStart, nextOffset, cleanedOffset, damage);
+        var unfilled = ProducerRebuild.fillIndexes(producers, source, reindexed, nowMs).stream()
+                .map(base -> DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX))
+                .toList();
+        if (!unfilled.isEmpty()) {
+            source = new ProducerRebuild.Source(segments, logStart, nextOffset, cleanedOffset, damage.with(unfilled));
+        }
         if (summary != null && !summary.hasProducers()) {
             producers.loadEmpty(logStart, nextOffset, nowMs);
         } else {
-            ProducerRebuild.rebuild(producers, segments, logStart, nextOffset, rebuilt, nowMs);
+            ProducerRebuild.rebuild(producers, source, rebuilt, nowMs);
         }
         producers.loaded();
         if (cleanShutdown) {
@@ -159,7 +176,15 @@ public final class LogLoader {
         }
         long trustedUpTo = cleanShutdown ? nextOffset : Math.min(recoveryPoint, nextOffset);
         return new LoadedLog(
-                List.copyOf(segments), logStart, nextOffset, trustedUpTo, epochs, producers, damage, expected.stored());
+                List.copyOf(segments),
+                logStart,
+                nextOffset,
+                trustedUpTo,
+                epochs,
+                producers,
+                source.damage(),
+                expected.stored(),
+                expected.keepNotesOf(segments));
     }
 
     private long nextOffset() throws IOException {
@@ -216,7 +241,8 @@ public final class LogLoader {
             SegmentNames.baseOffset(name, SegmentNames.LOG).ifPresent(bases::add);
         }
         producers.deleteStraySnapshots(bases, names);
-        var recovery = new SegmentRecovery(files, directory, indexIntervalBytes, epochs, scannedBytes);
+        long writtenEnd = cleanShutdown || logDirectory.hasLostNoWrite() ? Long.MAX_VALUE : recoveryPoint;
+        var recovery = new SegmentRecovery(files, directory, indexIntervalBytes, epochs, writtenEnd, scannedBytes);
         var summarized = summary == null || bases.isEmpty() ? null : openSummarized(bases.get(bases.size() - 1), names);
         if (summarized == null) {
             summary = null;
@@ -253,10 +279,15 @@ public final class LogLoader {
                 segments.add(checked(segment, base, nextBase, recovery, names));
                 continue;
             }
+            if (isClosed && expected.wasWritten(base)) {
+                segments.add(unflushed(base, nextBase, recovery, names));
+                continue;
+            }
             if (segment == null) {
                 logDirectory.beginWriting();
                 var recovered = recovery.recover(base, true, nowMs);
                 segment = recovered.segment();
+                expected.add(recovered.holes());
                 (trusted ? reindexed : rebuilt).add(base);
                 if (recovered.cutBytes() > 0) {
                     loss = Loss.in(recovered);
@@ -270,6 +301,10 @@ public final class LogLoader {
                 }
             }
             segments.add(segment);
+        }
+        if (bases.isEmpty() ? names.contains(PartitionMetadataFile.FILE) : expected.wasRolled(last().baseOffset())) {
+            // The active segment may have been deleted.
+            logDirectory.noteLostWrites();
         }
         if (loss != null) {
             logDirectory.noteLostWrites();
@@ -296,7 +331,18 @@ public final class LogLoader {
         var recovered = recovery.recover(base, false, nowMs);
         reindexed.add(base);
         recovered.segment().seal();
-        expected.check(recovered.segment(), nextBase, true, recovered.cutBytes() > 0, names);
+        expected.check(recovered.segment(), nextBase, true, recovered.hasBadBytes(), names);
+        return recovered.segment();
+    }
+
+    /** Recovers a closed segment that the crash has not touched. What it lacks is damage too. */
+    private Segment unflushed(long base, long nextBase, SegmentRecovery recovery, TreeSet<String> names)
+            throws IOException {
+        logDirectory.beginWriting();
+        var recovered = recovery.recover(base, false, nowMs);
+        rebuilt.add(base);
+        recovered.segment().seal();
+        expected.check(recovered.segment(), nextBase, false, recovered.hasBadBytes(), names);
         return recovered.segment();
     }
 

@@ -2,11 +2,12 @@ package io.barnabas.storage.recovery;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
-import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.producer.ProducerLedger;
-import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.Segment;
 
 /**
@@ -20,39 +21,60 @@ public final class ProducerRebuild {
      * little.
      */
     private static final int SEGMENTS_WITH_SNAPSHOT = 2;
-    /** Size of a read. It is small because most batches are skipped after their header. */
-    private static final int HEADERS_BYTES = 4096;
 
     private ProducerRebuild() {}
 
     /**
+     * The log whose producers are read.
+     *
      * @param segments oldest first
+     * @param cleanedOffset compaction may have removed markers below it
+     */
+    public record Source(
+            List<Segment> segments, long logStartOffset, long endOffset, long cleanedOffset, LogDamage damage) {
+        private ProducerReplay replay(ProducerLedger producers, long fromOffset) {
+            return new ProducerReplay(producers, segments, damage, fromOffset, endOffset);
+        }
+    }
+
+    /**
+     * If damage hides a batch, the ledger is {@linkplain ProducerLedger#stopAt stopped}. A call after the repair then also
+     * adds the aborts that the transaction indexes have missed meanwhile.
+     *
      * @param rebuilt base offsets of the segments whose transaction indexes are empty and must be filled again
      */
-    public static void rebuild(
-            ProducerLedger producers,
-            List<Segment> segments,
-            long logStartOffset,
-            long endOffset,
-            SortedSet<Long> rebuilt,
-            long nowMs)
+    public static void rebuild(ProducerLedger producers, Source log, SortedSet<Long> rebuilt, long nowMs)
             throws IOException {
-        long snapshotUpTo =
-                rebuilt.isEmpty() ? endOffset : Math.min(endOffset, Math.max(rebuilt.first(), logStartOffset));
-        producers.cutSnapshotsAbove(endOffset);
-        long from = Math.max(producers.reload(logStartOffset, snapshotUpTo, nowMs), logStartOffset);
-        for (int i = 0; i < segments.size() && from < endOffset; i++) {
-            var segment = segments.get(i);
-            long nextBase = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
-            if (nextBase <= from || segment.sizeBytes() == 0) {
+        long snapshotUpTo = rebuilt.isEmpty()
+                ? log.endOffset
+                : Math.min(log.endOffset, Math.max(rebuilt.first(), log.logStartOffset));
+        producers.cutSnapshotsAbove(log.endOffset);
+        producers.dropCompactedSnapshots(log.cleanedOffset, snapshotUpTo);
+        long from = Math.max(producers.reload(log.logStartOffset, snapshotUpTo, nowMs), log.logStartOffset);
+        var replay = log.replay(producers, from);
+        for (int i = 0; i < log.segments.size(); i++) {
+            var segment = log.segments.get(i);
+            if (!replay.needs(i)) {
                 continue;
             }
-            if (segment.baseOffset() > from && i >= segments.size() - SEGMENTS_WITH_SNAPSHOT) {
+            if (segment.baseOffset() > from
+                    && segment.sizeBytes() > 0
+                    && i >= log.segments.size() - SEGMENTS_WITH_SNAPSHOT) {
                 producers.takeSnapshot(segment.baseOffset(), false);
             }
-            replay(producers, segment, from, endOffset, rebuilt.contains(segment.baseOffset()));
+            var aborts = segment.transactionIndex();
+            int known = aborts.content().entries();
+            boolean isWhole = replay.add(i, !log.damage.lacksAborts(segment.baseOffset()));
+            if (aborts.content().entries() > known && !rebuilt.contains(segment.baseOffset())) {
+                // The segment may count as flushed, and the next start may begin behind it.
+                aborts.force();
+            }
+            if (!isWhole) {
+                producers.stopAt(replay.startOf(i));
+                return;
+            }
         }
-        new EarlierBatchSearch(producers.earlierBatches(), segments, from).run();
+        new EarlierBatchSearch(producers.earlierBatches(), log.segments, from).run();
         producers.addBatchesOfStore();
     }
 
@@ -62,89 +84,73 @@ public final class ProducerRebuild {
      * old snapshot would then never end.
      *
      * @param emptied base offsets of these segments
+     * @return those that damage has left unfilled
      */
-    static void fillIndexes(
-            ProducerLedger producers, List<Segment> segments, long logStartOffset, SortedSet<Long> emptied, long nowMs)
+    static SortedSet<Long> fillIndexes(ProducerLedger producers, Source log, SortedSet<Long> emptied, long nowMs)
             throws IOException {
-        if (emptied.isEmpty()) {
-            return;
-        }
-        var earlier = producers.earlier(logStartOffset, Math.max(emptied.first(), logStartOffset), nowMs);
-        for (var segment : segments) {
-            if (segment.baseOffset() <= emptied.last() && segment.sizeBytes() > 0) {
-                replay(earlier, segment, earlier.endOffset(), Long.MAX_VALUE, emptied.contains(segment.baseOffset()));
+        var unfilled = new TreeSet<Long>();
+        ProducerReplay replay = null;
+        for (int i = 0, next = 0; i < log.segments.size() && !emptied.isEmpty(); i++) {
+            long base = log.segments.get(i).baseOffset();
+            if (!emptied.contains(base)) {
+                continue;
+            }
+            if (replay == null || next < i) {
+                var earlier = producers.earlier(log.logStartOffset, Math.max(base, log.logStartOffset), nowMs);
+                replay = log.replay(earlier, earlier.endOffset());
+                next = 0;
+            }
+            while (next <= i && replay.add(next, next == i)) {
+                next++;
+            }
+            if (next <= i) {
+                unfilled.add(base);
             }
         }
+        return unfilled;
     }
 
     /**
      * Fills the empty transaction index of a segment. Any thread.
      *
      * @param earlier the producers at an offset up to the start of that segment
-     * @param before the segments before it
+     * @param segments those of the log, up to that one
+     * @return the base offset of a segment whose damage prevents it
      */
-    public static void fillIndex(ProducerLedger earlier, List<Segment> before, Segment segment) throws IOException {
-        long from = earlier.endOffset();
-        for (int i = 0; i < before.size(); i++) {
-            long nextBase = (i + 1 < before.size() ? before.get(i + 1) : segment).baseOffset();
-            if (nextBase > from && before.get(i).sizeBytes() > 0) {
-                replay(earlier, before.get(i), from, Long.MAX_VALUE, false);
+    public static OptionalLong fillLastIndex(ProducerLedger earlier, List<Segment> segments, long endOffset)
+            throws IOException {
+        var replay = new ProducerReplay(earlier, segments, LogDamage.NONE, earlier.endOffset(), endOffset);
+        for (int i = 0; i < segments.size(); i++) {
+            if (!replay.add(i, i + 1 == segments.size())) {
+                return OptionalLong.of(segments.get(i).baseOffset());
             }
         }
-        if (segment.sizeBytes() > 0) {
-            replay(earlier, segment, from, Long.MAX_VALUE, true);
-        }
+        return OptionalLong.empty();
     }
 
     /**
      * Makes the snapshot at the base offset of a segment durable, and first writes it if a crash has lost or damaged it.
      * This does not change the ledger.
+     *
+     * @return false if damage prevents it
      */
-    public static void ensureSnapshot(
-            ProducerLedger producers, List<Segment> segments, long logStartOffset, long offset, long nowMs)
+    public static boolean ensureSnapshot(ProducerLedger producers, Source log, long offset, long nowMs)
             throws IOException {
-        if (offset < logStartOffset || (producers.producerCount() == 0 && !producers.hasSnapshotBelow(offset))) {
-            return;
+        if (offset < log.logStartOffset
+                || (producers.isComplete() && producers.producerCount() == 0 && !producers.hasSnapshotBelow(offset))) {
+            return true;
         }
-        var earlier = producers.earlier(logStartOffset, offset, nowMs);
-        long from = earlier.endOffset();
-        if (from < offset) {
-            for (var segment : segments) {
-                if (segment.baseOffset() < offset && segment.sizeBytes() > 0) {
-                    replay(earlier, segment, from, offset, false);
+        var earlier = producers.earlier(log.logStartOffset, offset, nowMs);
+        if (earlier.endOffset() < offset) {
+            var replay = log.replay(earlier, earlier.endOffset());
+            for (int i = 0; i < log.segments.size() && log.segments.get(i).baseOffset() < offset; i++) {
+                if (!replay.add(i, false)) {
+                    return false;
                 }
             }
             earlier.takeSnapshot(offset, false);
         }
         producers.forceSnapshot(offset);
-    }
-
-    private static void replay(
-            ProducerLedger producers, Segment segment, long from, long endOffset, boolean fillTransactionIndex)
-            throws IOException {
-        var channel = segment.log().acquire();
-        try {
-            int position = from <= segment.baseOffset() ? 0 : segment.positionBefore(from);
-            var scan = new BatchScan(channel, position, segment.sizeBytes(), HEADERS_BYTES);
-            while (scan.nextHeader() && scan.baseOffset() < endOffset) {
-                if (!scan.concernsProducers()) {
-                    continue;
-                }
-                scan.load();
-                if (scan.batch().lastOffset() < from) {
-                    continue;
-                }
-                var completed = producers.update(scan.batch());
-                if (fillTransactionIndex
-                        && completed.isPresent()
-                        && completed.get().aborted()) {
-                    segment.transactionIndex().append(completed.get().toIndexEntry());
-                }
-            }
-        } catch (CorruptRecordsException e) {
-            throw new IOException("Segment " + segment + " has a damaged transaction marker: " + e.getMessage(), e);
-        } finally {
-            segment.log().release();
-        }
+        return true;
     }
 }

@@ -3,8 +3,14 @@ package io.barnabas.storage.recovery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 
+import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.storage.damage.BatchesBehindDamage;
+import io.barnabas.storage.damage.BatchesBehindDamage.Place;
+import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.file.OpenFiles;
@@ -14,8 +20,8 @@ import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
 /**
- * Recovers one segment after an unclean shutdown: keeps the batches up to the first bad one, cuts off the rest, and
- * rebuilds the indexes and the leader epochs. Runs on the thread that loads the log.
+ * Recovers one segment after an unclean shutdown: keeps the batches up to the first bad one that the crash may explain,
+ * cuts off the rest, and rebuilds the indexes and the leader epochs. Runs on the thread that loads the log.
  */
 final class SegmentRecovery {
     private static final int REPORTED_BYTES = 1 << 20;
@@ -32,6 +38,7 @@ final class SegmentRecovery {
     private final Path directory;
     private final int indexIntervalBytes;
     private final LeaderEpochs epochs;
+    private final long writtenEndOffset;
     private final LongConsumer scannedBytes;
 
     /**
@@ -40,12 +47,26 @@ final class SegmentRecovery {
      * @param cutBytes number of bytes from the first bad one on
      * @param nextOffset offset after its last batch
      * @param lastCutOffset last offset of the records that were cut off; −1 if it is unknown
+     * @param holes the damage behind which it goes on
      */
-    record Recovered(Segment segment, long cutBytes, long nextOffset, long lastCutOffset) {}
+    record Recovered(Segment segment, long cutBytes, long nextOffset, long lastCutOffset, List<DamagedRange> holes) {
+        boolean hasBadBytes() {
+            return cutBytes > 0 || !holes.isEmpty();
+        }
+    }
 
-    /** @param scannedBytes called now and then with the number of bytes read since the last call */
+    /**
+     * @param writtenEndOffset no crash has touched the records below it
+     * @param scannedBytes called now and then with the number of bytes read since the last call
+     */
     SegmentRecovery(
-            OpenFiles files, Path directory, int indexIntervalBytes, LeaderEpochs epochs, LongConsumer scannedBytes) {
+            OpenFiles files,
+            Path directory,
+            int indexIntervalBytes,
+            LeaderEpochs epochs,
+            long writtenEndOffset,
+            LongConsumer scannedBytes) {
+        this.writtenEndOffset = writtenEndOffset;
         this.files = files;
         this.directory = directory;
         this.indexIntervalBytes = indexIntervalBytes;
@@ -62,49 +83,75 @@ final class SegmentRecovery {
         var channel = segment.log().acquire();
         try {
             long fileSize = channel.size();
-            var scan = new BatchScan(channel, 0, Math.min(fileSize, Integer.MAX_VALUE), READ.get());
-            long expected = baseOffset;
-            int reported = 0;
-            while (scan.next() && follows(scan, expected, baseOffset)) {
-                var batch = scan.batch();
-                segment.note(
-                        scan.position(),
-                        batch.sizeBytes(),
-                        batch.lastOffset(),
-                        batch.maxTimestamp(),
-                        indexIntervalBytes);
-                // Skip epochs that are already known. This happens when an old segment only gets new indexes.
-                if (batch.partitionLeaderEpoch() >= 0
-                        && batch.partitionLeaderEpoch()
-                                < epochs.epochAt(batch.baseOffset()).orElse(-1)) {
-                    // The file may still have an epoch that had no records and was removed before this batch came.
-                    epochs.truncateFromEnd(batch.baseOffset());
+            int sizeBytes = (int) Math.min(fileSize, Integer.MAX_VALUE);
+            var holes = new ArrayList<DamagedRange>(0);
+            var end = read(segment, new Place(0, baseOffset), sizeBytes);
+            while (end.position() < fileSize) {
+                OldFormat.refuse(channel, segment.log().path(), end.position(), fileSize);
+                var next = new BatchesBehindDamage(channel::read, sizeBytes, baseOffset).after(end, writtenEndOffset);
+                if (next.isEmpty()) {
+                    break;
                 }
-                if (batch.partitionLeaderEpoch() > epochs.latest().orElse(-1)) {
-                    epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
-                }
-                expected = batch.nextOffset();
-                if (scan.position() - reported >= REPORTED_BYTES) {
-                    scannedBytes.accept(scan.position() - reported);
-                    reported = scan.position();
-                }
+                holes.add(new DamagedRange(
+                        baseOffset, end.offset(), next.get().offset(), end.position(), DamageCause.CHANGED_BYTES));
+                scannedBytes.accept(next.get().position() - end.position());
+                end = read(segment, next.get(), sizeBytes);
             }
-            scannedBytes.accept(fileSize - reported);
             long lastCut = -1;
-            long cut = fileSize - scan.position();
-            if (cut > 0) {
-                OldFormat.refuse(channel, segment.log().path(), scan.position(), fileSize);
-            }
+            long cut = fileSize - end.position();
+            scannedBytes.accept(cut);
             if (cut > 0 && mayCut) {
-                lastCut = lastOffset(segment.log(), scan.position(), fileSize, expected);
-                channel.truncate(scan.position());
+                lastCut = lastOffset(segment.log(), end.position(), fileSize, end.offset());
+                channel.truncate(end.position());
                 // The removed bytes may contain whole batches. After a crash they must not reappear behind new ones.
                 channel.force(true);
             }
-            segment.recovered(mayCut ? scan.position() : (int) Math.min(fileSize, Integer.MAX_VALUE));
-            return new Recovered(segment, cut, expected, lastCut);
+            segment.recovered(mayCut ? end.position() : sizeBytes);
+            return new Recovered(segment, cut, end.offset(), lastCut, holes);
         } finally {
             segment.log().release();
+        }
+    }
+
+    /** Notes the batches from a place up to the first bad one, and returns where that begins. */
+    private Place read(Segment segment, Place start, int sizeBytes) throws IOException {
+        var scan = new BatchScan(segment.log().channel(), start.position(), sizeBytes, READ.get());
+        long expected = start.offset();
+        long previousOffset = start.offset();
+        int reported = start.position();
+        while (scan.next() && follows(scan, expected, segment.baseOffset())) {
+            var batch = scan.batch();
+            // Only an index entry leads to a batch behind damage.
+            boolean isBehindDamage = start.position() > 0 && scan.position() == start.position();
+            segment.note(
+                    scan.position(),
+                    batch.sizeBytes(),
+                    batch.lastOffset(),
+                    batch.maxTimestamp(),
+                    isBehindDamage ? -1 : indexIntervalBytes);
+            noteEpoch(batch.partitionLeaderEpoch(), batch.baseOffset(), previousOffset);
+            previousOffset = batch.baseOffset();
+            expected = batch.nextOffset();
+            if (scan.position() - reported >= REPORTED_BYTES) {
+                scannedBytes.accept(scan.position() - reported);
+                reported = scan.position();
+            }
+        }
+        scannedBytes.accept(scan.position() - reported);
+        return new Place(scan.position(), expected);
+    }
+
+    /** Skips epochs that are already known. This happens when an old segment only gets new indexes. */
+    private void noteEpoch(int epoch, long offset, long previousOffset) {
+        if (epoch >= 0 && epoch < epochs.epochAt(offset).orElse(-1)) {
+            // The file may still have an epoch that had no records and was removed before this batch came. Or the batch
+            // before has a changed epoch, which no checksum covers.
+            boolean isPreviousWrong = epoch < epochs.epochAt(previousOffset).orElse(-1)
+                    && epoch >= epochs.epochAt(previousOffset - 1).orElse(-1);
+            epochs.truncateFromEnd(isPreviousWrong ? previousOffset : offset);
+        }
+        if (epoch > epochs.latest().orElse(-1)) {
+            epochs.assign(epoch, offset);
         }
     }
 
@@ -134,13 +181,19 @@ final class SegmentRecovery {
 
     /**
      * Whether a batch is intact and continues the log. The CRC does not cover the base offset, so damage there shows
-     * only as offsets that go back.
+     * only as offsets that go back, in this batch or in the next.
      */
-    private static boolean follows(BatchScan scan, long expected, long segmentBase) {
+    private static boolean follows(BatchScan scan, long expected, long segmentBase) throws IOException {
         var batch = scan.batch();
         return batch.crcIsValid()
                 && batch.baseOffset() >= expected
                 && batch.lastOffset() >= batch.baseOffset()
-                && batch.lastOffset() - segmentBase <= Integer.MAX_VALUE;
+                && batch.lastOffset() - segmentBase <= Integer.MAX_VALUE
+                && (batch.baseOffset() == expected || !overlapsSuccessor(scan, expected));
+    }
+
+    private static boolean overlapsSuccessor(BatchScan scan, long expected) throws IOException {
+        long successor = scan.peekBaseOffset();
+        return expected < successor && successor <= scan.batch().lastOffset();
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -26,6 +27,8 @@ import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.producer.UploadedProducers;
+import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.LogCheck;
 import io.barnabas.storage.segment.BatchScan;
 
 /**
@@ -39,6 +42,7 @@ public final class UploadWriter {
     /** Ends an upload early, so that its index stays small. */
     private static final int MANY_ABORTED = 10_000;
 
+    private final BatchWalks walks;
     private final PartitionLog log;
     private final UploadedLog before;
     private final UploadName name;
@@ -57,7 +61,14 @@ public final class UploadWriter {
      */
     public UploadWriter(PartitionLog log, UploadedLog before, UploadName name, long limitOffset, long nowMs)
             throws IOException {
-        this.log = log;
+        this(new BatchWalks(log, false), before, name, limitOffset, nowMs);
+    }
+
+    /** Like the other constructor, for a log whose batches may be checked for their leader epochs too. */
+    public UploadWriter(BatchWalks walks, UploadedLog before, UploadName name, long limitOffset, long nowMs)
+            throws IOException {
+        this.walks = walks;
+        this.log = walks.log();
         this.before = before;
         this.name = name;
         this.limitOffset = limitOffset;
@@ -128,8 +139,16 @@ public final class UploadWriter {
         if (parts.isEmpty()) {
             limitOffset = Math.min(limitOffset, read.view().segmentEndOffset(scan.baseOffset()));
         }
+        long firstOffset = nextOffset;
+        boolean isDoubtful = false;
         for (boolean more = true; more && scan.baseOffset() < limitOffset; more = scan.next()) {
+            isDoubtful |= scan.baseOffset() > nextOffset
+                    || scan.batch().partitionLeaderEpoch()
+                            != log.epochAt(scan.baseOffset()).orElse(-1);
             add(scan.batch(), part, crc);
+        }
+        if (isDoubtful) {
+            checkHeaders(firstOffset, part.sizeBytes());
         }
         if (part.sizeBytes() > 0) {
             before.store()
@@ -140,6 +159,19 @@ public final class UploadWriter {
                     .forEach(transaction -> aborted.put(transaction.lastOffset(), transaction));
         }
         return part.sizeBytes();
+    }
+
+    /** No checksum covers offsets and leader epochs. A gap or an unknown epoch may be right, or damage. */
+    private void checkHeaders(long fromOffset, int sizeBytes) throws IOException {
+        var check = new LogCheck(walks, Optional.empty());
+        for (long offset = fromOffset;
+                offset < Math.min(nextOffset, check.view().logEndOffset()); ) {
+            offset = Math.max(offset + 1, check.checkSome(offset, sizeBytes));
+        }
+        if (check.hasFoundBetween(fromOffset, nextOffset)) {
+            log.suspect(fromOffset);
+            throw new CorruptRecordsException("a batch has a changed offset or leader epoch");
+        }
     }
 
     private void add(RecordBatch batch, PartEntry part, CRC32C crc) {

@@ -57,6 +57,10 @@ public final class LogCheck {
         return !found.isEmpty();
     }
 
+    public boolean hasFoundBetween(long fromOffset, long endOffset) {
+        return found.values().stream().flatMap(List::stream).anyMatch(range -> range.overlaps(fromOffset, endOffset));
+    }
+
     /** Checks the names and sizes of all files, and the indexes. It reads the batches only where these are wrong. */
     public void checkFiles() throws StorageException {
         for (var segment : view.segments()) {

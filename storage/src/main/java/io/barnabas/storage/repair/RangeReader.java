@@ -13,6 +13,7 @@ import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.WholeBatches.Extent;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.producer.AbortedTransaction;
@@ -43,11 +44,18 @@ public record RangeReader(BatchWalks walks) {
         if (fromOffset >= view.logEndOffset()) {
             return RangePiece.noneBefore(Long.MAX_VALUE);
         }
-        long limit = Math.min(endOffset, usableEnd(view, stableOffset));
-        if (fromOffset >= limit) {
-            throw new CorruptRecordsException("it does not know yet how the transactions there have ended");
+        long decided = new DamagedSegments(log).decidedEndOffset();
+        var piece = read(view, fromOffset, Math.min(endOffset, view.logEndOffset()));
+        if (decided < stableOffset && piece.fromOffset() == fromOffset) {
+            piece = beforeUndecided(piece, decided);
+            if (piece.endOffset() <= fromOffset) {
+                // A log that ends in the hole may never get the marker, because it would have to fetch across that.
+                if (view.logEndOffset() < endOffset) {
+                    return RangePiece.noneBefore(Long.MAX_VALUE);
+                }
+                throw new CorruptRecordsException("it does not know yet how the transactions there have ended");
+            }
         }
-        var piece = read(view, fromOffset, limit);
         if (stableOffset != NOT_COMPACTED) {
             piece = withoutAborted(piece, log.abortedBetween(fromOffset, piece.endOffset()));
         }
@@ -57,11 +65,17 @@ public record RangeReader(BatchWalks walks) {
         return piece;
     }
 
-    private static long usableEnd(LogView view, long stableOffset) {
-        if (stableOffset == NOT_COMPACTED) {
-            return view.logEndOffset();
+    /** The part of a piece before its first transactional records from an offset on. */
+    private static RangePiece beforeUndecided(RangePiece piece, long decidedEndOffset) {
+        int bytes = 0;
+        for (var batch : new RecordBatches(piece.batches().duplicate())) {
+            if (batch.baseOffset() >= decidedEndOffset && batch.isTransactional() && !batch.isControl()) {
+                return new RangePiece(
+                        piece.fromOffset(), batch.baseOffset(), piece.batches().slice(0, bytes), piece.highWatermark());
+            }
+            bytes += batch.sizeBytes();
         }
-        return view.lastStableOffset() >= stableOffset ? view.highWatermark() : view.lastStableOffset();
+        return piece;
     }
 
     private RangePiece read(LogView view, long fromOffset, long limit) throws StorageException {

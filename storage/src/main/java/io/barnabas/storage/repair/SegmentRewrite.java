@@ -17,6 +17,7 @@ import io.barnabas.storage.compaction.CleanedSegmentWriter;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.WholeBatches.Extent;
 import io.barnabas.storage.dir.PartitionDirectory;
+import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogView;
@@ -44,6 +45,7 @@ public final class SegmentRewrite implements AutoCloseable {
     private final Extent extent;
     private final List<DamagedRange> damage;
     private final List<DamagedRange> left = new ArrayList<>();
+    private final List<EpochStart> missedEpochs = new ArrayList<>();
 
     /** The entries of the old transaction index that the new segment has not reached. */
     private final ArrayDeque<AbortedTransaction> aborts = new ArrayDeque<>();
@@ -87,7 +89,7 @@ public final class SegmentRewrite implements AutoCloseable {
     /** The argument for {@link RangeReader#read}. */
     public long stableOffset() {
         return log.mayHaveGaps()
-                ? Math.min(log.view().lastStableOffset(), extent.endOffset())
+                ? Math.min(Math.max(log.view().lastStableOffset(), log.compactionReach()), extent.endOffset())
                 : RangeReader.NOT_COMPACTED;
     }
 
@@ -95,12 +97,14 @@ public final class SegmentRewrite implements AutoCloseable {
      * Returns the beginning of a piece, as far as it is certainly what this log had. After an unclean election, or above
      * its high watermark, a source may have other records. In a log that was never compacted, a gap ends the piece too,
      * because another source may have records there.
+     *
+     * @param isInSync whether the source is in the ISR, so that what it has committed is the partition's history
      */
-    public RangePiece usable(RangePiece piece, long endOffset) {
+    public RangePiece usable(RangePiece piece, long endOffset, boolean isInSync) {
         long next = piece.fromOffset();
         int bytes = 0;
         for (var batch : new RecordBatches(piece.batches().duplicate())) {
-            if (!fits(batch, next, endOffset, piece.highWatermark())) {
+            if (!fits(batch, next, endOffset) || !hasOwnEpoch(batch, piece.highWatermark(), isInSync)) {
                 return new RangePiece(piece.fromOffset(), next, piece.batches().slice(0, bytes), piece.highWatermark());
             }
             next = batch.nextOffset();
@@ -110,20 +114,20 @@ public final class SegmentRewrite implements AutoCloseable {
         return new RangePiece(piece.fromOffset(), end, piece.batches().slice(0, bytes), piece.highWatermark());
     }
 
-    private boolean fits(RecordBatch batch, long next, long endOffset, long highWatermark) {
+    private boolean fits(RecordBatch batch, long next, long endOffset) {
         long base = batch.baseOffset();
-        int epoch = batch.partitionLeaderEpoch();
-        int known = log.epochAt(base).orElse(-1);
         // The log may begin within a batch.
         boolean follows = base == next
                 || (base > next && log.mayHaveGaps())
                 || (next == view.localStartOffset() && nextOffset <= base && base < next && next < batch.nextOffset());
-        return follows
-                && batch.nextOffset() <= endOffset
-                && batch.crcIsValid()
-                && (epoch == known
-                        || (batch.nextOffset() <= highWatermark
-                                && (known < 0 || epoch < 0 || (log.mayHaveGaps() && walks.allows(epoch, base)))));
+        return follows && batch.nextOffset() <= endOffset && batch.crcIsValid();
+    }
+
+    private boolean hasOwnEpoch(RecordBatch batch, long highWatermark, boolean isInSync) {
+        int epoch = batch.partitionLeaderEpoch();
+        int known = log.epochAt(batch.baseOffset()).orElse(-1);
+        boolean mayBeMissed = (isInSync || log.mayHaveGaps()) && walks.allows(epoch, batch.baseOffset());
+        return epoch == known || (batch.nextOffset() <= highWatermark && (known < 0 || epoch < 0 || mayBeMissed));
     }
 
     /** Takes the result of {@link #usable}. Pieces and the calls of {@link #leave} must come in the order of their offsets. */
@@ -140,6 +144,17 @@ public final class SegmentRewrite implements AutoCloseable {
                 hasOwn = nextOwn();
             }
         });
+    }
+
+    private void noteEpoch(RecordBatch batch) {
+        int latest = missedEpochs.isEmpty()
+                ? -1
+                : missedEpochs.get(missedEpochs.size() - 1).epoch();
+        int epoch = batch.partitionLeaderEpoch();
+        if (epoch > Math.max(latest, log.epochAt(batch.baseOffset()).orElse(-1))
+                && epoch <= log.latestEpoch().orElse(epoch)) {
+            missedEpochs.add(new EpochStart(epoch, batch.baseOffset()));
+        }
     }
 
     /** Notes a part of a hole that stays. */
@@ -197,13 +212,25 @@ public final class SegmentRewrite implements AutoCloseable {
     private void fillAborts(Optional<ProducerLedger> earlier) throws IOException {
         var old = extent.segment();
         if (earlier.isPresent()) {
-            var before = view.segments().subList(0, view.segments().indexOf(old));
-            ProducerRebuild.fillIndex(earlier.get(), before, repaired);
+            var segments =
+                    new ArrayList<>(view.segments().subList(0, view.segments().indexOf(old)));
+            segments.add(repaired);
+            var damaged = ProducerRebuild.fillLastIndex(earlier.get(), segments, extent.endOffset());
+            if (damaged.isPresent()) {
+                log.suspect(damaged.getAsLong());
+                throw new CorruptRecordsException("an earlier segment is damaged too");
+            }
         } else if (!view.damage().lacksAborts(old.baseOffset())) {
-            for (var transaction : old.transactionIndex().all()) {
+            for (var transaction : keptAborts()) {
                 repaired.transactionIndex().append(transaction);
             }
         }
+    }
+
+    private List<AbortedTransaction> keptAborts() throws IOException {
+        return extent.segment().transactionIndex().all().stream()
+                .filter(aborted -> aborted.lastOffset() >= view.localStartOffset())
+                .toList();
     }
 
     /** Bytes that could not be read may still be of use to a person. A disk without room keeps only those that nobody has. */
@@ -225,6 +252,7 @@ public final class SegmentRewrite implements AutoCloseable {
         if (!log.view().damage().inSegment(extent.segment().baseOffset()).equals(damage)) {
             return false;
         }
+        new DamagedSegments(log).learnEpochs(missedEpochs, truncations);
         // A swap that fails halfway is completed by the next start, so its files must stay.
         isInstalled = true;
         isInstalled = new DamagedSegments(log).replace(extent.segment(), repaired, left, aside, truncations, nowMs);
@@ -245,7 +273,7 @@ public final class SegmentRewrite implements AutoCloseable {
         writer = new CleanedSegmentWriter(
                 repaired, log.directory(), log.config().indexIntervalBytes(), ByteBuffer.allocate(BUFFER_BYTES));
         if (!view.damage().lacksAborts(extent.segment().baseOffset())) {
-            aborts.addAll(extent.segment().transactionIndex().all());
+            aborts.addAll(keptAborts());
         }
         own = walks.open(extent);
         hasOwn = nextOwn();
@@ -261,13 +289,17 @@ public final class SegmentRewrite implements AutoCloseable {
 
     private void copyOwnBelow(long offset) throws IOException {
         while (hasOwn && own.batches().baseOffset() < offset) {
-            append(own.batches().batch());
+            // A crash may bring deleted records back, and their markers may have been in a hole.
+            if (own.batches().nextOffset() > view.localStartOffset()) {
+                append(own.batches().batch());
+            }
             hasOwn = nextOwn();
         }
     }
 
     private void append(RecordBatch batch) throws IOException {
         abortBelow(batch.baseOffset());
+        noteEpoch(batch);
         write(batch);
     }
 

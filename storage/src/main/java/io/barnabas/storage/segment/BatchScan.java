@@ -84,6 +84,19 @@ public final class BatchScan {
         return buffer.getLong(at());
     }
 
+    /** The base offset that follows the current batch; −1 if no header does. The current batch stays valid. */
+    public long peekBaseOffset() throws IOException {
+        if (fileSize - nextPosition < RecordBatch.HEADER_SIZE_BYTES) {
+            return -1;
+        }
+        long at = nextPosition - bufferPosition;
+        if (at + Long.BYTES <= buffer.limit()) {
+            return buffer.getLong((int) at);
+        }
+        var bytes = ByteBuffer.allocate(Long.BYTES);
+        return channel.read(bytes, nextPosition) == Long.BYTES ? bytes.getLong(0) : -1;
+    }
+
     /** Reads the current batch. */
     public void load() throws IOException {
         ensure(nextPosition - position);

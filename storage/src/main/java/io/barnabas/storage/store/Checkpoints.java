@@ -1,14 +1,19 @@
 package io.barnabas.storage.store;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.CRC32C;
 
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.checkpoint.OffsetCheckpoint;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.FileFailure;
@@ -26,6 +31,12 @@ public final class Checkpoints {
     private static final String LOG_STARTS = "log-start-offset-checkpoint";
     private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     private static final String CLEANED = "cleaner-offset-checkpoint";
+
+    /**
+     * The entry that has the checksum of the others, because a changed digit could delete records. No topic has this name.
+     * Apache Kafka and earlier releases ignore the entry, and drop it when they write the file.
+     */
+    private static final TopicPartition CHECKSUM = new TopicPartition("barnabas:checksum", 0);
 
     private final LogDirectory directory;
     /** Partitions that may have an entry in one of the files. */
@@ -67,7 +78,11 @@ public final class Checkpoints {
         var file = directory.path().resolve(name);
         try {
             var offsets = OffsetCheckpoint.read(directory.disk(), file);
+            var stated = offsets.remove(CHECKSUM);
             named.addAll(offsets.keySet());
+            if (stated != null && stated != checksumOf(offsets)) {
+                throw CheckpointText.damaged(file, "it does not match its checksum");
+            }
             return offsets;
         } catch (IOException e) {
             LOG.warn(
@@ -125,6 +140,28 @@ public final class Checkpoints {
 
     private void write(String name, Map<TopicPartition, Long> offsets) throws IOException {
         Path file = directory.path().resolve(name);
-        OffsetCheckpoint.write(directory.disk(), file, offsets);
+        var entries = new LinkedHashMap<TopicPartition, Long>();
+        if (!offsets.isEmpty()) {
+            // First, so that it survives a cut.
+            entries.put(CHECKSUM, checksumOf(offsets));
+        }
+        entries.putAll(offsets);
+        OffsetCheckpoint.write(directory.disk(), file, entries);
+    }
+
+    private static long checksumOf(Map<TopicPartition, Long> offsets) {
+        var crc = new CRC32C();
+        var numbers = ByteBuffer.allocate(Integer.BYTES + Long.BYTES);
+        long sum = 0;
+        for (var entry : offsets.entrySet()) {
+            crc.reset();
+            crc.update(entry.getKey().topic().getBytes(StandardCharsets.UTF_8));
+            crc.update(numbers.clear()
+                    .putInt(entry.getKey().partition())
+                    .putLong(entry.getValue())
+                    .flip());
+            sum += crc.getValue();
+        }
+        return sum;
     }
 }

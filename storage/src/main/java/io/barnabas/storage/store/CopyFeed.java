@@ -168,8 +168,8 @@ final class CopyFeed {
     }
 
     /**
-     * Whether the log really has no records between two offsets. Like Kafka, a read skips the rest of a damaged
-     * segment. A copy without that rest would not show that records are missing.
+     * Whether the log really has no records between two offsets. A read takes an incomplete batch at the end of
+     * a segment for a gap. A copy without it would not show that records are missing.
      */
     private boolean isGap(long from, long to) throws StorageException, DamagedSourceException {
         try {

@@ -1,6 +1,7 @@
 package io.barnabas.storage.store;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +19,7 @@ import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.journal.Journal;
 import io.barnabas.storage.log.LogContext;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.recovery.ShutdownSummary;
@@ -121,6 +123,16 @@ final class DirectoryLoad {
         }
     }
 
+    private boolean hasKeptPageCache() {
+        try {
+            var marked = new String(directory.disk().readAll(directory.bootMarker()), StandardCharsets.UTF_8);
+            return config.pageCacheId().apply(directory.path()).equals(Optional.of(marked.strip()));
+        } catch (IOException e) {
+            LOG.debug("The boot marker of {} cannot be read", directory, e);
+            return false;
+        }
+    }
+
     void run() {
         try {
             var found = found();
@@ -130,6 +142,8 @@ final class DirectoryLoad {
                     .toList();
             brokerEpoch = readMarker();
             boolean marked = directory.disk().exists(directory.path().resolve(CleanShutdown.FILE));
+            // A journal gives back what a recovery cuts off, but cannot fill a hole.
+            directory.hasLostNoWrite(!marked && !found.isEmpty() && hasKeptPageCache() && !Journal.existsIn(directory));
             if (!found.isEmpty()) {
                 LOG.atLevel(marked ? Level.DEBUG : Level.INFO)
                         .log(

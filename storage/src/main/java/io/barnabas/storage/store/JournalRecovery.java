@@ -10,6 +10,7 @@ import java.util.Set;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.journal.JournalReplay;
@@ -169,8 +170,18 @@ final class JournalRecovery {
             if (last < view.localStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
                 return true;
             }
+            // The epochs of a hole may be unknown, and the records behind it must stay.
+            if (view.damage().firstBetween(first, last + 1).isPresent()) {
+                return true;
+            }
         }
-        log.truncateTo(first, nowMs);
+        try {
+            log.truncateTo(first, nowMs);
+        } catch (CorruptRecordsException e) {
+            LOG.warn("The journal's records of {} from offset {} cannot be restored: {}", log, first, e.getMessage());
+            directory.noteLostWrites();
+            return false;
+        }
         var result = log.stage(batch, Integer.MAX_VALUE, AppendOrigin.REPLICATION, nowMs);
         log.writeStaged(nowMs);
         log.forgetUnjournaled();

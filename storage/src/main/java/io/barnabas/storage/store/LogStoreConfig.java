@@ -2,6 +2,7 @@ package io.barnabas.storage.store;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -95,6 +96,10 @@ public final class LogStoreConfig {
         return parts.recordedIn;
     }
 
+    Function<Path, Optional<String>> pageCacheId() {
+        return parts.pageCacheId;
+    }
+
     public long journalFileBytes() {
         return parts.journalFileBytes;
     }
@@ -133,6 +138,7 @@ public final class LogStoreConfig {
         private Predicate<String> compacted = topic -> topicConfig.apply(topic).compact();
         private Function<TopicPartition, Uuid> recordedTopicId = partition -> Uuid.ZERO;
         private BiPredicate<TopicPartition, LogDirectory> recordedIn = (partition, directory) -> false;
+        private Function<Path, Optional<String>> pageCacheId = directory -> Optional.empty();
         private long journalFileBytes = DEFAULT_JOURNAL_FILE_BYTES;
         private long minFreeBytes;
         private Set<Path> indispensable = Set.of();
@@ -211,6 +217,12 @@ public final class LogStoreConfig {
          */
         public Builder recordedIn(BiPredicate<TopicPartition, LogDirectory> isRecorded) {
             recordedIn = isRecorded;
+            return this;
+        }
+
+        /** What the boot marker of a log directory says if its page cache has survived the last process. */
+        public Builder pageCacheId(Function<Path, Optional<String>> id) {
+            pageCacheId = id;
             return this;
         }
 

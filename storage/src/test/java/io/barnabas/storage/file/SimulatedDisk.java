@@ -146,6 +146,15 @@ public final class SimulatedDisk implements Disk {
         directory.force();
     }
 
+    /** The files of a directory whose names have an ending, also while the disk fails. */
+    public synchronized List<Path> filesIn(Path directory, String ending) {
+        return ((DirectoryNode) node(directory))
+                .entries.keySet().stream()
+                        .filter(name -> name.endsWith(ending))
+                        .map(directory::resolve)
+                        .toList();
+    }
+
     /** What a file has, also while the disk fails; empty if there is no such file. */
     public synchronized Optional<byte[]> content(Path file) {
         try {

@@ -349,7 +349,8 @@ class PartitionLogTest {
         try (var files = Files.list(log.path())) {
             assertEquals(
                     0,
-                    files.filter(file -> file.toString().endsWith(".deleted")).count());
+                    files.filter(file -> file.getFileName().toString().matches("\\d.*\\.deleted"))
+                            .count());
         }
         assertEquals(
                 20,

@@ -284,6 +284,10 @@ final class FetchReader {
         if (end.epoch() < 0) {
             return failed(target, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
         }
+        if (end.epoch() < target.lastFetchedEpoch()) {
+            // That epoch may lie in a hole of this log, and the follower may have the only copy of its records.
+            view.damage().ensureNoneBetween(target.offset() - 1, target.offset());
+        }
         if (end.epoch() < target.lastFetchedEpoch() || end.endOffset() < target.offset()) {
             return diverged(target, partition, view, end);
         }

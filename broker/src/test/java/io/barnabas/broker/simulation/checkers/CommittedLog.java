@@ -174,7 +174,17 @@ public final class CommittedLog {
                 .filter(record -> record.timestampMs > oldestMs && !mayBeCompacted(record))
                 .mapToLong(record -> record.offset)
                 .findFirst()
-                .orElse(Math.max(offset, end()));
+                .orElse(Math.max(offset, Math.max(end(), endOfUnknownUploads())));
+    }
+
+    /** A leader goes on in its epoch after all disks have lost what the store has. Its next records are then not noted. */
+    private long endOfUnknownUploads() {
+        return cluster.losses().touchSince(id::equals, 0)
+                ? cluster.newestImage()
+                        .tiers()
+                        .pointer(id.topicId(), id.partition())
+                        .endOffset()
+                : 0;
     }
 
     /** Whether the state of a producer that wrote at one time may have expired at another. */

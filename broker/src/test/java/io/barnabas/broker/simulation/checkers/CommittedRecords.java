@@ -25,6 +25,7 @@ import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.damage.DamagedRangeException;
@@ -259,7 +260,7 @@ public final class CommittedRecords {
         long offset = Math.max(Math.max(from, view.localStartOffset()), injured.untouchedFrom(nodeId, partition.id()));
         while (offset < view.highWatermark()) {
             long next = offset;
-            for (var batch : new RecordBatches(read(partition, offset))) {
+            for (var batch : new RecordBatches(readUnlessInjured(nodeId, partition, offset))) {
                 if (batch.nextOffset() > view.highWatermark()) {
                     break;
                 }
@@ -300,6 +301,18 @@ public final class CommittedRecords {
                 partition,
                 nodeId,
                 () -> "has committed " + here + " at " + batch.baseOffset() + " where there was " + there);
+    }
+
+    /** The way to an intact batch may lead through damage that is not found yet. */
+    private ByteBuffer readUnlessInjured(int nodeId, Partition partition, long offset) {
+        try {
+            return read(partition, offset);
+        } catch (CorruptRecordsException e) {
+            if (injured.has(nodeId, partition.id())) {
+                return ByteBuffer.allocate(0);
+            }
+            throw e;
+        }
     }
 
     static ByteBuffer read(Partition partition, long offset) {

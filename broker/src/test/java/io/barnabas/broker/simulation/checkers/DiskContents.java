@@ -44,6 +44,7 @@ final class DiskContents implements AutoCloseable {
                         .equals(Optional.ofNullable(image.topics().byName(partition.topic()))
                                 .map(topic -> topic.partition(partition.partition()))
                                 .map(replicas -> replicas.directoryOf(machine.nodeId()))))
+                .pageCacheId(directory -> machine.pageCacheId())
                 .threads((name, count) -> new SimulatedProcess.IdlePool())
                 .build();
         unrecovered = machine.copyOfDisk();

@@ -2,7 +2,9 @@ package io.barnabas.broker.simulation.checkers;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.PartitionId;
@@ -20,6 +22,7 @@ import io.barnabas.storage.file.SimulatedDisk;
 public final class InjuredReplicas {
     private final CommittedRecords committed;
     private final Map<Replica, Injury> injured = new HashMap<>();
+    private final Set<Integer> injuredAtEnd = new HashSet<>();
 
     private record Replica(int nodeId, PartitionId partition) {}
 
@@ -36,6 +39,15 @@ public final class InjuredReplicas {
 
     public void add(int nodeId, TopicIdPartition id, long endOffset) {
         injured.put(replica(nodeId, id), new Injury(id, Math.max(endOffset, untouchedFrom(nodeId, id))));
+    }
+
+    /** Notes that a fault has hit an active segment, so that its node may lose the end of a log. */
+    public void addEnd(int nodeId) {
+        injuredAtEnd.add(nodeId);
+    }
+
+    public boolean mayLackEnd(int nodeId) {
+        return injuredAtEnd.contains(nodeId);
     }
 
     /** Other records will get the offsets from this one on. */
@@ -106,8 +118,13 @@ public final class InjuredReplicas {
      * Whether the files of a replica have intact batches up to an offset, without a gap unless it is compacted. It does not
      * read through the log, which would give the broker a hint.
      */
-    public boolean isWhole(Partition replica, SimulatedDisk disk, long endOffset) {
+    public boolean isWhole(Partition replica, SimulatedDisk disk, long injuredEndOffset) {
+        // Another fault may have destroyed all copies since.
+        long endOffset = Math.min(injuredEndOffset, committed.end(replica.id()));
         var view = replica.log().view();
+        if (view.logEndOffset() < endOffset || !beginsWhole(replica, disk, endOffset)) {
+            return false;
+        }
         for (var segment : view.segments()) {
             var extent = view.extentAt(segment.baseOffset());
             if (segment.baseOffset() < endOffset && segment != view.active()) {
@@ -126,6 +143,25 @@ public final class InjuredReplicas {
             }
         }
         return true;
+    }
+
+    /** The active segment may end with batches that are not committed. */
+    private boolean beginsWhole(Partition replica, SimulatedDisk disk, long endOffset) {
+        var active = replica.log().view().active();
+        long next = active.baseOffset();
+        var bytes = ByteBuffer.wrap(disk.content(active.log().path()).orElse(new byte[0]));
+        try {
+            for (var batches = new RecordBatches(bytes).iterator(); next < endOffset && batches.hasNext(); ) {
+                var batch = batches.next();
+                if (batch.baseOffset() < next || !isCommitted(replica.id(), batch)) {
+                    return false;
+                }
+                next = batch.nextOffset();
+            }
+        } catch (CorruptRecordsException e) {
+            return false;
+        }
+        return next >= endOffset;
     }
 
     private static boolean hasAll(Partition replica, Extent extent, ByteBuffer bytes) {

@@ -144,6 +144,7 @@ public final class MetadataPromises {
                                     .broker(member)
                                     .epoch()
                     && cluster.machine(member).hasStoppedCleanly()
+                    && !cluster.committed().injured().mayLackEnd(member)
                     && !cluster.machine(member).node().hasFailingDisk()) {
                 throw new AssertionError(id + " has dropped broker " + member + " from its ELR after a clean restart");
             }

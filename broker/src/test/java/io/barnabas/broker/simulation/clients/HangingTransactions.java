@@ -1,7 +1,9 @@
 package io.barnabas.broker.simulation.clients;
 
+import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.simulation.checkers.DestroyedRecords;
 import io.barnabas.broker.simulation.checkers.TransactionHistory;
 import io.barnabas.broker.simulation.machines.ClientConnection;
@@ -56,7 +58,7 @@ public final class HangingTransactions extends SimulatedClient {
                     : cluster.machine(partition.leader()).node().partition(id.topicPartition());
             done &= leader != null;
             for (var producer :
-                    leader == null ? List.<ActiveProducer>of() : leader.log().activeProducers()) {
+                    leader == null ? List.<ActiveProducer>of() : producersOf(leader, partition.replicas())) {
                 if (producer.currentTransactionStartOffset() >= 0 && history.knows(producer.producerId())) {
                     done = false;
                     abortIfHanging(partition.leader(), id.topicPartition(), producer);
@@ -64,6 +66,23 @@ public final class HangingTransactions extends SimulatedClient {
             }
         });
         stepWithin(MAX_PAUSE_MS);
+    }
+
+    /** A replica that was copied after the first records of a transaction were deleted does not know that it hangs. */
+    private List<ActiveProducer> producersOf(Partition leader, List<Integer> replicas) {
+        var producers = new ArrayList<>(leader.log().activeProducers());
+        for (int nodeId : replicas) {
+            var replica = cluster.machine(nodeId).node().partition(leader.name());
+            if (replica != null
+                    && !replica.equals(leader)
+                    && cluster.machine(nodeId).node().isServing()) {
+                replica.log().activeProducers().stream()
+                        .filter(producer -> producer.currentTransactionStartOffset()
+                                < leader.log().view().logStartOffset())
+                        .forEach(producers::add);
+            }
+        }
+        return producers;
     }
 
     private void abortIfHanging(int leader, TopicPartition partition, ActiveProducer producer) {

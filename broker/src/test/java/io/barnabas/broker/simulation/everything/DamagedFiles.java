@@ -3,7 +3,6 @@ package io.barnabas.broker.simulation.everything;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,13 +18,10 @@ import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
 /**
- * Changes, zeroes, cuts and deletes the files of closed segments, on running and stopped nodes. Another replica always has
- * the records, so each replica must become whole again.
+ * Changes, zeroes, cuts and deletes segments, indexes, snapshots and checkpoints, on running and stopped nodes. Another
+ * replica always has the records, so each replica must become whole again.
  */
 final class DamagedFiles {
-    /** A broker notes a new segment in the background. */
-    private static final long SETTLE_MS = 1_500;
-
     private static final long LOOK_MS = 250;
     private static final int BLOCK_BYTES = 128;
     private static final List<String> ENDINGS =
@@ -35,7 +31,6 @@ final class DamagedFiles {
     private final EventQueue events;
     private final Recipe recipe;
     private final List<Injury> unhealed = new ArrayList<>();
-    private IdentityHashMap<Segment, Long> flushedSinceMs = new IdentityHashMap<>();
 
     /** @param witnesses the other nodes that have these offsets on stable storage */
     private record Injury(SimulatedMachine machine, TopicIdPartition id, Extent extent, Set<Integer> witnesses) {
@@ -63,25 +58,6 @@ final class DamagedFiles {
     }
 
     private void look() {
-        var flushed = new IdentityHashMap<Segment, Long>();
-        for (var machine : cluster.machines()) {
-            var node = machine.node();
-            for (var partition : node.partitions()) {
-                var view = partition.log().view();
-                for (var segment : view.segments().subList(0, view.segmentCount() - 1)) {
-                    var sinceMs = flushedSinceMs.get(segment);
-                    boolean works = node.isServing() && node.hasWorkingDisk();
-                    if (sinceMs != null && (works || events.nowMs() - sinceMs >= SETTLE_MS + LOOK_MS)) {
-                        flushed.put(segment, sinceMs);
-                    } else if (works
-                            && view.extentAt(segment.baseOffset()).endOffset()
-                                    <= partition.log().recoveryPoint()) {
-                        flushed.put(segment, events.nowMs());
-                    }
-                }
-            }
-        }
-        flushedSinceMs = flushed;
         unhealed.removeIf(this::isHealed);
         if (!recipe.isOver() || !unhealed.isEmpty()) {
             events.afterMs(LOOK_MS, this::look);
@@ -132,8 +108,6 @@ final class DamagedFiles {
         for (var partition : machine.node().partitions()) {
             var view = partition.log().view();
             view.segments().stream()
-                    .filter(segment -> events.nowMs() - flushedSinceMs.getOrDefault(segment, events.nowMs())
-                            >= SETTLE_MS + LOOK_MS)
                     .flatMap(segment -> injury(machine, partition, view.extentAt(segment.baseOffset())).stream())
                     .filter(injury -> unhealed.stream().noneMatch(injury::overlaps))
                     .forEach(candidates::add);
@@ -141,9 +115,16 @@ final class DamagedFiles {
         if (!candidates.isEmpty()) {
             var injury = events.oneOf(candidates);
             cluster.committed().injured().add(machine.nodeId(), injury.id, injury.extent.endOffset());
+            var log = machine.node().partition(injury.id.topicPartition()).log();
+            if (injury.extent.segment().equals(log.view().active())) {
+                cluster.committed().injured().addEnd(machine.nodeId());
+            }
             unhealed.add(injury);
             recipe.arose(Ingredient.DAMAGED_FILES, injury.id);
             strike(machine, injury.extent.segment());
+            if (events.chance(0.5)) {
+                strikeSmallFile(machine, injury.extent.segment().log().path().getParent());
+            }
         }
     }
 
@@ -153,6 +134,7 @@ final class DamagedFiles {
         var topic = cluster.newestImage().topics().byId(id.topicId());
         var file = machine.disk().content(extent.segment().log().path());
         if (topic == null
+                || extent.sizeBytes() == 0
                 || extent.endOffset() > partition.log().view().highWatermark()
                 || file.map(bytes -> bytes.length != extent.sizeBytes()).orElse(true)) {
             return Optional.empty();
@@ -197,6 +179,18 @@ final class DamagedFiles {
         }
     }
 
+    /** The checkpoints of the log directory or of the log, or all snapshots of the log. */
+    private void strikeSmallFile(SimulatedMachine machine, Path log) {
+        var disk = machine.disk();
+        boolean hitsSnapshots = events.chance(0.4);
+        var files = hitsSnapshots
+                ? disk.filesIn(log, ".snapshot")
+                : disk.filesIn(events.chance(0.5) ? log : log.getParent(), "-checkpoint");
+        for (var file : hitsSnapshots || files.isEmpty() ? files : List.of(events.oneOf(files))) {
+            events.log(machine + ": " + file + " " + strike(disk, file));
+        }
+    }
+
     private String strike(SimulatedDisk disk, Path file) {
         var bytes = disk.content(file).orElseThrow();
         int kind = bytes.length == 0 ? 0 : events.random().nextInt(6);
@@ -216,7 +210,9 @@ final class DamagedFiles {
                 return "has zeros from " + start;
             }
             default -> {
-                disk.overwrite(file, position, new byte[] {(byte) (bytes[position] ^ events.between(1, 255))});
+                // One of the lowest bits makes another digit of a digit.
+                long change = events.chance(0.5) ? 1 << events.random().nextInt(3) : events.between(1, 255);
+                disk.overwrite(file, position, new byte[] {(byte) (bytes[position] ^ change)});
                 return "has another byte at " + position;
             }
         }

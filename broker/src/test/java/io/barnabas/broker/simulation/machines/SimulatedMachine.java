@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.protocol.Uuid;
@@ -93,6 +94,11 @@ public final class SimulatedMachine {
     /** Puts copied files back while the node is down, without a reboot or a new mount. */
     public void restoreFiles(SimulatedDisk copy) {
         disk = copy;
+    }
+
+    /** What its next process would find. */
+    public Optional<String> pageCacheId() {
+        return SimulatedProcess.pageCacheIdOf(boot);
     }
 
     /** Whether the machine will never run again. */

@@ -208,7 +208,14 @@ public final class SimulatedNode {
     private void awaitController(ControllerChannel channel) {
         channel.ask(new DescribeQuorumRequest()).whenComplete((answer, failure) -> {
             if (failure == null) {
-                join(channel, answer.committedIndex());
+                try {
+                    join(channel, answer.committedIndex());
+                } catch (RuntimeException e) {
+                    // The stage would swallow it.
+                    process.timer().schedule(0, () -> {
+                        throw e;
+                    });
+                }
             } else {
                 awaitController(channel);
             }

@@ -348,6 +348,10 @@ public final class SimulatedProcess implements BrokerEnvironment {
 
     @Override
     public Optional<String> pageCacheId(Path directory) {
+        return pageCacheIdOf(boot);
+    }
+
+    static Optional<String> pageCacheIdOf(int boot) {
         return Optional.of("boot " + boot);
     }
 

@@ -1,0 +1,74 @@
+package io.barnabas.storage.epoch;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+import io.barnabas.storage.checkpoint.CheckpointText;
+import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.segment.SegmentNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file whose name has the checksum of {@code leader-epoch-checkpoint}. Kafka's format has no room for one, and a
+ * changed digit would make followers truncate. Apache Kafka and earlier releases delete the file when they load the log.
+ */
+final class EpochsChecksum {
+    private static final Logger LOG = LoggerFactory.getLogger(EpochsChecksum.class);
+    private static final String PREFIX = "barnabas-epochs-";
+
+    private final Disk disk;
+
+    /** Null if the directory must be listed to find them. */
+    private List<String> files = List.of();
+
+    EpochsChecksum(Disk disk) {
+        this.disk = disk;
+    }
+
+    static boolean isFile(String name) {
+        return name.startsWith(PREFIX);
+    }
+
+    private static List<String> filesAmong(Collection<String> names) {
+        return names.stream().filter(EpochsChecksum::isFile).toList();
+    }
+
+    private static String nameFor(List<String> lines) {
+        var crc = new CRC32C();
+        crc.update(CheckpointText.content(lines));
+        return PREFIX + crc.getValue() + SegmentNames.DELETED;
+    }
+
+    /** True also if the directory has no checksum. */
+    boolean matches(Collection<String> names, List<String> lines) {
+        files = filesAmong(names);
+        return files.isEmpty() || files.contains(nameFor(lines));
+    }
+
+    /** For a directory into which another object may have written. */
+    void forget() {
+        files = null;
+    }
+
+    /** Must come before the epochs are replaced, so that a crash leaves no wrong checksum. */
+    void delete(Path directory) throws IOException {
+        for (var name : files == null ? filesAmong(disk.list(directory)) : files) {
+            disk.delete(directory.resolve(name));
+        }
+        files = List.of();
+    }
+
+    /** The epochs are valid without it, so a failure is none of the log. */
+    void write(Path directory, List<String> lines) {
+        files = List.of(nameFor(lines));
+        try {
+            disk.write(directory.resolve(files.get(0)), new byte[0]);
+        } catch (IOException e) {
+            LOG.debug("The leader epochs in {} get no checksum", directory, e);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.barnabas.storage.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.EndTransactionMarker;
+import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.storage.file.RealDisk;
+import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.LogConfig;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.LogCheck;
+import io.barnabas.storage.repair.RangePiece;
+import io.barnabas.storage.repair.RangeReader;
+import io.barnabas.storage.repair.SegmentRewrite;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** What a replica offers for a repair, what the damaged one accepts, and what a check must not call damage. */
+class RepairSourcesTest {
+    private static final long NOW = 1_000_000;
+    private static final LogConfig CONFIG =
+            LogConfig.builder().indexIntervalBytes(1 << 20).build();
+
+    @TempDir
+    Path directory;
+
+    private LogStore store;
+    private PartitionLog log;
+
+    @BeforeEach
+    void create() throws IOException {
+        store = StoredLogs.open(new RealDisk(), CONFIG, directory);
+        log = store.create(StoredLogs.partition(0), CONFIG);
+    }
+
+    @AfterEach
+    void close() {
+        store.abandon();
+    }
+
+    /** Its leader cannot tell it the high watermark, because its next offset is in the leader's hole. */
+    @Test
+    void aCompactedLogOffersDecidedBatchesAboveItsHighWatermark() throws IOException {
+        append(0, plain());
+        append(0, transactional());
+        append(0, new EndTransactionMarker(false, 0).toBatch(1, (short) 0, NOW));
+
+        var piece = new RangeReader(walks()).read(0, 9, 9);
+
+        var counts = new ArrayList<Integer>();
+        new RecordBatches(piece.batches()).forEach(batch -> counts.add(batch.count()));
+        assertEquals(List.of(1, 0, 1), counts);
+    }
+
+    @Test
+    void aCompactedLogThatEndsInTheHoleDoesNotWaitForAMarker() throws IOException {
+        append(0, transactional());
+        var reader = new RangeReader(walks());
+
+        assertThrows(CorruptRecordsException.class, () -> reader.read(0, 1, 9));
+        assertEquals(RangePiece.noneBefore(Long.MAX_VALUE), reader.read(0, 9, 9));
+    }
+
+    @Test
+    void batchesOfAnotherHistoryAreNotTaken() throws IOException {
+        append(1, plain());
+        log.skipTo(1, NOW);
+        append(3, plain());
+        Files.delete(log.view().segment(0).log().path());
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkFiles();
+        check.mark();
+
+        try (var rewrite = new SegmentRewrite(walks(), 0)) {
+            assertTrue(takes(rewrite, 1, 0, false));
+            assertFalse(takes(rewrite, 2, 0, true));
+            assertFalse(takes(rewrite, 2, 1, false));
+            assertFalse(takes(rewrite, 4, 1, true));
+        }
+    }
+
+    @Test
+    void aCheckThatATruncationOvertakesMarksNothing() throws IOException {
+        append(0, plain());
+        append(0, plain());
+        var check = new LogCheck(walks(), Optional.empty());
+        log.truncateTo(1, NOW);
+        check.checkSegment(0);
+
+        assertTrue(check.hasFound());
+        assertEquals(List.of(), check.mark());
+    }
+
+    @Test
+    void epochsThatGoBackAreNoDamage() throws IOException {
+        for (int epoch : List.of(5, 5, 2, 2)) {
+            append(epoch, plain());
+        }
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSegment(0);
+
+        assertFalse(check.hasFound());
+    }
+
+    @Test
+    void aScanOfASegmentWithoutIndexEntriesReadsItOnlyAFewTimes() throws IOException {
+        for (int i = 0; i < 200; i++) {
+            append(0, plain());
+        }
+        var check = new LogCheck(walks(), Optional.empty());
+        for (long offset = 0; offset < 200; ) {
+            offset = check.checkSome(offset, 100);
+        }
+
+        assertTrue(check.readBytes() < 4 * log.sizeBytes(), () -> check.readBytes() + " bytes");
+    }
+
+    private static boolean takes(SegmentRewrite rewrite, int epoch, long highWatermark, boolean isInSync) {
+        var piece = new RangePiece(0, 1, plain().putInt(12, epoch), highWatermark);
+        return rewrite.usable(piece, 1, isInSync).endOffset() == 1;
+    }
+
+    private BatchWalks walks() {
+        return new BatchWalks(log, true);
+    }
+
+    private static ByteBuffer plain() {
+        return new RecordBatchBuilder().append(NOW, null, new byte[1]).build();
+    }
+
+    private static ByteBuffer transactional() {
+        return new RecordBatchBuilder()
+                .producer(1, (short) 0, 0)
+                .transactional()
+                .append(NOW, null, new byte[1])
+                .build();
+    }
+
+    /** Leaves the high watermark at 0. */
+    private void append(int epoch, ByteBuffer batch) throws IOException {
+        log.append(batch.putLong(0, log.view().logEndOffset()).putInt(12, epoch), 9, AppendOrigin.REPLICATION, NOW);
+    }
+}
