@@ -52,12 +52,12 @@ record LeaderCuts(BackupContext context, LeaderSteps steps) {
         partitions.forEach(
                 each -> steps.findLeader(each).ifPresent(leader -> cuts.put(leader, leader.cut(id, pauseMs))));
         return answered(List.copyOf(cuts.values()))
-                .thenApply(
-                        done -> find(partitions, leader -> Optional.ofNullable(cuts.get(leader))
-                                        .map(cut -> cut.getNow(null)))
-                                .stream()
-                                .map(pauseMs > 0 ? this::describeWithTransactions : this::describeWithContent)
-                                .toList());
+                .thenApply(done -> find(partitions, leader -> Optional.ofNullable(cuts.get(leader))
+                                .filter(cut -> !cut.isCompletedExceptionally())
+                                .map(cut -> cut.getNow(null)))
+                        .stream()
+                        .map(pauseMs > 0 ? this::describeWithTransactions : this::describeWithContent)
+                        .toList());
     }
 
     CompletableFuture<BackupStepResponse> resume(BackupStepRequest request) {

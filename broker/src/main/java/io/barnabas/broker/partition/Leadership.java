@@ -26,7 +26,8 @@ public record Leadership(
         int partitionEpoch,
         WriteMode mode,
         int firstEpoch,
-        PendingChange pending) {
+        PendingChange pending,
+        List<Integer> elr) {
     public static final Leadership NONE = new Leadership(-1, -1, false, List.of(), List.of(), -1);
 
     /**
@@ -47,12 +48,23 @@ public record Leadership(
     /** The leadership of a partition that no mirror knows. */
     public Leadership(
             int leaderId, int epoch, boolean local, List<Integer> replicas, List<Integer> isr, int partitionEpoch) {
-        this(leaderId, epoch, local, replicas, isr, partitionEpoch, WriteMode.WRITABLE, 0, PendingChange.NONE);
+        this(
+                leaderId,
+                epoch,
+                local,
+                replicas,
+                isr,
+                partitionEpoch,
+                WriteMode.WRITABLE,
+                0,
+                PendingChange.NONE,
+                List.of());
     }
 
     /** This leadership for a partition that is or was copied from another cluster. */
     public Leadership ofCopy(WriteMode newMode, int newFirstEpoch) {
-        return new Leadership(leaderId, epoch, local, replicas, isr, partitionEpoch, newMode, newFirstEpoch, pending);
+        return new Leadership(
+                leaderId, epoch, local, replicas, isr, partitionEpoch, newMode, newFirstEpoch, pending, elr);
     }
 
     public Leadership with(WriteMode newMode) {
@@ -69,12 +81,23 @@ public record Leadership(
                 partitionEpoch,
                 mode,
                 firstEpoch,
-                change.equals(PendingChange.NONE) ? PendingChange.NONE : change);
+                change.equals(PendingChange.NONE) ? PendingChange.NONE : change,
+                elr);
+    }
+
+    public Leadership withElr(List<Integer> eligible) {
+        return new Leadership(
+                leaderId, epoch, local, replicas, isr, partitionEpoch, mode, firstEpoch, pending, eligible);
+    }
+
+    /** Whether a replica has all committed records, so that it may win a clean election. */
+    public boolean mayElect(int brokerId) {
+        return isr.contains(brokerId) || elr.contains(brokerId);
     }
 
     /** This leadership as it is while the elected broker cannot lead yet. */
     Leadership withoutLeader() {
-        return new Leadership(-1, epoch, false, replicas, isr, partitionEpoch, mode, firstEpoch, pending);
+        return new Leadership(-1, epoch, false, replicas, isr, partitionEpoch, mode, firstEpoch, pending, elr);
     }
 
     /** The leadership of a partition whose leader has the only replica. */

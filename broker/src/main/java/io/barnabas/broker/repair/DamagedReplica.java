@@ -55,6 +55,10 @@ final class DamagedReplica {
         return new DamagedSegments(partition.log()).isWhole();
     }
 
+    boolean hidesProducers() {
+        return new DamagedSegments(partition.log()).hidesProducers();
+    }
+
     List<DamageEvent> events() {
         var path = partition.log().path();
         var lost = LogDamage.NONE.with(last.lost());
@@ -66,10 +70,17 @@ final class DamagedReplica {
                             path.resolve(SegmentNames.name(range.segmentOffset(), SegmentNames.LOG)),
                             range,
                             state,
-                            state == RepairState.WAITING ? last.obstacle() : "",
+                            obstacle(state),
                             sinceMs);
                 })
                 .toList();
+    }
+
+    private String obstacle(RepairState state) {
+        if (state == RepairState.LOST && hidesProducers()) {
+            return "Idempotent producers and read_committed consumers of this replica are blocked too.";
+        }
+        return state == RepairState.WAITING ? last.obstacle() : "";
     }
 
     private RepairState state(DamagedRange range, LogDamage lost) {

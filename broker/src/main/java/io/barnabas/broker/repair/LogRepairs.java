@@ -186,6 +186,7 @@ public final class LogRepairs implements AutoCloseable {
         due.remove(replica);
         var orders = List.copyOf(replica.orders);
         var suspects = new TreeSet<>(replica.suspects);
+        boolean checksFiles = replica.isSuspected || replica.last.lost().isEmpty();
         replica.orders.clear();
         replica.suspects.clear();
         replica.isSuspected = false;
@@ -197,8 +198,8 @@ public final class LogRepairs implements AutoCloseable {
                                 context,
                                 partition,
                                 histories.get(partition.log().directory()),
-                                range -> orders.stream().anyMatch(order -> order.includes(range)))
-                        .run(suspects);
+                                new LostRanges(orders, replica.last.lost()))
+                        .run(suspects, checksFiles);
         var unused = attempt.exceptionally(failure -> failed(partition, CompletableFutures.unwrap(failure)))
                 .thenAcceptAsync(
                         outcome -> {
@@ -248,11 +249,12 @@ public final class LogRepairs implements AutoCloseable {
         for (var range : outcome.lost()) {
             if (!replica.last.lost().contains(range)) {
                 LOG.warn(
-                        "No replica has the offsets {} to {} of {}. Reads of them fail until `barnabas damage give-up`"
-                                + " is run",
+                        "No replica has the offsets {} to {} of {}. Reads of them fail{} until"
+                                + " `barnabas damage give-up` is run",
                         range.fromOffset(),
                         range.endOffset() - 1,
-                        replica.partition);
+                        replica.partition,
+                        replica.hidesProducers() ? ", and so do idempotent writes," : "");
             }
         }
         if (!outcome.obstacle().isEmpty() && replica.last.obstacle().isEmpty()) {

@@ -2,13 +2,14 @@ package io.barnabas.broker.repair;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.damage.RepairState;
@@ -31,9 +32,10 @@ final class ReplicaRepair {
     private final PartitionLog log;
     private final BatchWalks walks;
     private final RepairHistory history;
-    private final Predicate<DamagedRange> isGivenUp;
+    private final LostRanges losses;
 
     private final List<DamagedRange> lost = new ArrayList<>();
+    private final Map<RangeSource, String> absent = new HashMap<>();
     private String obstacle = "";
     private boolean hasMended;
 
@@ -47,14 +49,13 @@ final class ReplicaRepair {
         static final Outcome NONE = new Outcome(false, List.of(), "");
     }
 
-    ReplicaRepair(
-            RepairContext context, Partition partition, RepairHistory history, Predicate<DamagedRange> isGivenUp) {
+    ReplicaRepair(RepairContext context, Partition partition, RepairHistory history, LostRanges losses) {
         this.context = context;
         this.partition = partition;
         this.walks = walksOf(partition);
         this.log = walks.log();
         this.history = history;
-        this.isGivenUp = isGivenUp;
+        this.losses = losses;
     }
 
     static BatchWalks walksOf(Partition partition) {
@@ -76,19 +77,24 @@ final class ReplicaRepair {
         }
     }
 
-    /** @param suspects offsets in the segments that are read through first */
-    CompletionStage<Outcome> run(Set<Long> suspects) {
-        return CompletableFuture.supplyAsync(() -> check(suspects), context.thread())
+    /**
+     * @param suspects offsets in the segments that are read through first
+     * @param checksFiles false if nothing new has happened since the last attempt
+     */
+    CompletionStage<Outcome> run(Set<Long> suspects, boolean checksFiles) {
+        return CompletableFuture.supplyAsync(() -> check(suspects, checksFiles), context.thread())
                 .thenCompose(check -> check.hasFound() ? mark(context, partition, check) : done())
                 .thenCompose(marked -> log.view().damage().isEmpty() ? done() : repair())
                 .thenCompose(repaired -> new DamagedSegments(log).isWhole() ? done() : resumeProducers())
                 .thenApplyAsync(repaired -> new Outcome(hasMended, lost, obstacle), context.thread());
     }
 
-    private LogCheck check(Set<Long> suspects) {
+    private LogCheck check(Set<Long> suspects, boolean checksFiles) {
         var check = new LogCheck(walks, Optional.empty());
         var view = check.view();
-        onDisk(check::checkFiles);
+        if (checksFiles) {
+            onDisk(check::checkFiles);
+        }
         suspects.stream()
                 .map(offset -> view.extentAt(offset).segment().baseOffset())
                 .distinct()
@@ -143,7 +149,7 @@ final class ReplicaRepair {
     }
 
     private CompletionStage<Void> rewrite(long segmentOffset) {
-        return new SegmentRepair(partition, walks, segmentOffset, sources(), isGivenUp, context.thread())
+        return new SegmentRepair(partition, walks, segmentOffset, sources(), absent, losses, context.thread())
                 .run()
                 .thenCompose(this::take);
     }
@@ -193,7 +199,7 @@ final class ReplicaRepair {
         history.add(log.partition(), result.givenUp(), RepairState.GIVEN_UP);
         long base = result.mended().get(0).segmentOffset();
         LOG.info(
-                "{} is written again, with {} bytes from others{}{}",
+                "{} is written again from its intact batches and {} bytes of others{}{}",
                 log.path().resolve(SegmentNames.name(base, SegmentNames.LOG)),
                 result.copiedBytes(),
                 left.inSegment(base).isEmpty() ? "" : ", but is not whole yet",

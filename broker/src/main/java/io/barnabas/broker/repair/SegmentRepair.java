@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.peer.PeerException;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.log.DamagedSegments;
@@ -34,13 +34,15 @@ final class SegmentRepair {
     private final long segmentOffset;
     private final SegmentRewrite rewrite;
     private final List<RangeSource> sources;
-    private final Predicate<DamagedRange> isGivenUp;
+    private final LostRanges losses;
     private final Executor thread;
     private final CompletableFuture<Result> done = new CompletableFuture<>();
 
     private final ArrayDeque<DamagedRange> holes;
     /** The sources that could not tell, each with the reason. */
     private final Map<RangeSource, String> silent = new LinkedHashMap<>();
+    /** Those of them that did not answer at all. The other segments of this attempt do not wait for them again. */
+    private final Map<RangeSource, String> absent;
 
     private final List<DamagedRange> lost = new ArrayList<>();
     private final List<DamagedRange> givenUp = new ArrayList<>();
@@ -69,14 +71,16 @@ final class SegmentRepair {
             BatchWalks walks,
             long segmentOffset,
             List<RangeSource> sources,
-            Predicate<DamagedRange> isGivenUp,
+            Map<RangeSource, String> absent,
+            LostRanges losses,
             Executor thread) {
         this.partition = partition;
         this.log = walks.log();
         this.segmentOffset = segmentOffset;
         this.rewrite = new SegmentRewrite(walks, segmentOffset);
         this.sources = new ArrayList<>(sources);
-        this.isGivenUp = isGivenUp;
+        this.absent = absent;
+        this.losses = losses;
         this.thread = thread;
         this.holes = new ArrayDeque<>(rewrite.holes());
     }
@@ -115,6 +119,9 @@ final class SegmentRepair {
         void ask(int index) throws IOException {
             if (index == sources.size()) {
                 conclude();
+            } else if (absent.containsKey(sources.get(index))) {
+                silent.put(sources.get(index), absent.get(sources.get(index)));
+                ask(index + 1);
             } else if (silent.containsKey(sources.get(index))) {
                 ask(index + 1);
             } else {
@@ -128,7 +135,11 @@ final class SegmentRepair {
         private void take(int index, Reply reply) throws IOException {
             var source = sources.get(index);
             if (reply.failure != null) {
-                silent.put(source, CompletableFutures.unwrap(reply.failure).getMessage());
+                var failure = CompletableFutures.unwrap(reply.failure);
+                silent.put(source, failure.getMessage());
+                if (failure instanceof PeerException) {
+                    absent.put(source, failure.getMessage());
+                }
                 ask(index + 1);
                 return;
             }
@@ -138,6 +149,9 @@ final class SegmentRepair {
                     : null;
             if (usable != null && usable.endOffset() > hole.fromOffset()) {
                 rewrite.add(usable);
+                if (!usable.batches().hasRemaining()) {
+                    noteIfGivenUp(hole.part(hole.fromOffset(), usable.endOffset()));
+                }
                 copiedBytes += usable.batches().remaining();
                 sources.add(0, sources.remove(index));
                 goOnAt(usable.endOffset());
@@ -161,12 +175,12 @@ final class SegmentRepair {
             if (!silent.isEmpty()) {
                 rewrite.leave(part);
             } else if (isGap) {
-                rewrite.acceptGap();
+                acceptGap(part);
             } else if (part.fromOffset() < logStartOffset
                     && part.fromOffset() <= Math.max(deletedBelow, log.view().logStartOffset())) {
                 deletedBelow = Math.min(nextKnown, logStartOffset);
                 rewrite.leave(part);
-            } else if (isGivenUp.test(part)) {
+            } else if (losses.isGivenUp(part)) {
                 rewrite.acceptGap();
                 givenUp.add(part);
             } else {
@@ -174,6 +188,17 @@ final class SegmentRepair {
                 lost.add(part);
             }
             goOnAt(nextKnown);
+        }
+
+        private void acceptGap(DamagedRange part) throws IOException {
+            rewrite.acceptGap();
+            noteIfGivenUp(part);
+        }
+
+        private void noteIfGivenUp(DamagedRange part) {
+            if (losses.wasLost(part)) {
+                givenUp.add(part);
+            }
         }
 
         private void goOnAt(long offset) {

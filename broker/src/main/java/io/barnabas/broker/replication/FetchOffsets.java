@@ -70,7 +70,7 @@ final class FetchOffsets {
         return view.sizeBytes() == 0
                 && view.localStartOffset() > 0
                 && partition.log().latestEpoch().isEmpty()
-                && !partition.leadership().isr().contains(settings.brokerId());
+                && !partition.leadership().mayElect(settings.brokerId());
     }
 
     /**

@@ -404,6 +404,8 @@ final class ResponseCheck {
                                 && response.health().heapBytes() == 0)
                         || mayOnCluster(DESCRIBE))
                 && all(response.health().topicsWithoutBackup(), topic -> may(DESCRIBE, TOPIC, topic))
+                && (response.health().damage() == null
+                        || all(response.health().damage(), each -> may(DESCRIBE, TOPIC, each.topicName())))
                 && all(response.health().stalledLogs(), log -> may(DESCRIBE, TOPIC, log.topicName()))
                 && all(
                         response.offsetTimes(),

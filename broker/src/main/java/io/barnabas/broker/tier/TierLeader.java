@@ -1,5 +1,6 @@
 package io.barnabas.broker.tier;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.tier.TierPointer;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.remote.LostOffsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +104,9 @@ public final class TierLeader {
      */
     public CompletableFuture<LogCut> cut(Uuid id, int pauseMs) {
         return replica.partition().changeLog(() -> {
+            if (new DamagedSegments(replica.log()).hidesProducers()) {
+                throw new IOException("damage hides the open transactions of " + replica.partition());
+            }
             var cut = cuts.note(id, pointer.isCurrent() ? pauseMs : 0, wantedStart.get());
             if (!pointer.isCurrent()) {
                 cuts.close();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -151,7 +152,20 @@ class DamagedReplicaTest {
         Stream.of(1, 2, 3).forEach(this::giveUp);
         written.remove(4);
         assertAllHave(written);
-        assertEquals(List.of("4..5 given-up"), reports(1));
+        Stream.of(1, 2, 3).forEach(nodeId -> assertEquals(List.of("4..5 given-up"), reports(nodeId)));
+    }
+
+    /** Java's consumer repeats the request at once. */
+    @Test
+    void aFetchOfLostRecordsFailsOnlyAfterItsWait() {
+        Stream.of(1, 2, 3).forEach(nodeId -> changeRecord(nodeId, 4));
+        checkAll();
+        script.pass(60_000);
+
+        var fetch = script.fetch(script.leader(), 4, 500);
+        script.pass(400);
+        assertFalse(fetch.isDone());
+        script.await("the fetch has failed", fetch::isCompletedExceptionally);
     }
 
     @Test

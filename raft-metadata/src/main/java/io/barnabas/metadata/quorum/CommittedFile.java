@@ -35,7 +35,7 @@ final class CommittedFile {
         if (!Files.exists(file)) {
             return 0;
         }
-        var text = new String(DurableFiles.read(file), StandardCharsets.ISO_8859_1);
+        var text = new String(DurableFiles.readIfAble(file), StandardCharsets.ISO_8859_1);
         try {
             long index = Long.parseLong(text.strip());
             if (text.equals(line(index)) || text.equals(index + "\n")) {

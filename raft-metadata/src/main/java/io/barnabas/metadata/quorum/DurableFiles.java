@@ -41,4 +41,23 @@ final class DurableFiles {
         }
         return Files.readAllBytes(file);
     }
+
+    /** For a file that the node can do without. One that is missing, or on a bad sector, reads as an empty one. */
+    static byte[] readIfAble(Path file) throws IOException {
+        try {
+            return Files.exists(file) ? read(file) : new byte[0];
+        } catch (IOException e) {
+            if (isBadSector(e)) {
+                return new byte[0];
+            }
+            throw e;
+        }
+    }
+
+    /** Whether the system reported EIO. Java tells that only by the text, which the start script keeps in English. */
+    static boolean isBadSector(IOException failure) {
+        var words = String.valueOf(failure.getMessage());
+        // The second text is that of musl.
+        return words.contains("Input/output error") || words.contains("I/O error");
+    }
 }

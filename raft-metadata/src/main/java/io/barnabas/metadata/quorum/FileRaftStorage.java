@@ -38,6 +38,10 @@ final class FileRaftStorage extends DefaultJRaftServiceFactory implements FileRa
         this.snapshots = new SnapshotFolders(directory.resolve(SNAPSHOT_DIRECTORY));
     }
 
+    Path directory() {
+        return directory;
+    }
+
     FileRaftLog log() {
         return log;
     }

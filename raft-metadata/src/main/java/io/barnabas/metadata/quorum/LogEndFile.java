@@ -34,7 +34,7 @@ final class LogEndFile {
 
     /** Returns index 0 if the file is missing or torn. */
     LogId read() throws IOException {
-        var content = ByteBuffer.wrap(Files.exists(file) ? DurableFiles.read(file) : new byte[0]);
+        var content = ByteBuffer.wrap(DurableFiles.readIfAble(file));
         boolean isSound = content.limit() >= ID_BYTES + Integer.BYTES && content.getInt(ID_BYTES) == crcOf(content);
         last = isSound ? new LogId(content.getLong(), content.getLong()) : new LogId();
         return last;

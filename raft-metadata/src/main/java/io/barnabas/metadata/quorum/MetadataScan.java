@@ -92,17 +92,24 @@ final class MetadataScan implements AutoCloseable {
                     damage = null;
                 }
             } catch (RaftLogCorruptException e) {
-                if (finding == null) {
-                    LOG.error("{} {}", e.getMessage(), OBSTACLE);
-                    finding = e;
-                    damage = e.damage(System.currentTimeMillis(), OBSTACLE);
-                }
-                rewrite.run();
+                replaceFiles(e);
             } catch (IOException e) {
-                LOG.error(
-                        "The files of the metadata cannot be checked, so their disk may be failing: {}", e.toString());
+                if (DurableFiles.isBadSector(e)) {
+                    replaceFiles(RaftLogCorruptException.ofBadSector(storage.directory(), e));
+                } else {
+                    LOG.error("The files of the metadata cannot be checked: {}", e.toString());
+                }
             }
         }
+    }
+
+    private void replaceFiles(RaftLogCorruptException found) {
+        if (finding == null) {
+            LOG.error("{} {}", found.getMessage(), OBSTACLE);
+            finding = found;
+            damage = found.damage(System.currentTimeMillis(), OBSTACLE);
+        }
+        rewrite.run();
     }
 
     @Override

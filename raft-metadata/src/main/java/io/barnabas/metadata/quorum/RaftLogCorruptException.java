@@ -17,6 +17,13 @@ public final class RaftLogCorruptException extends IOException {
         this(Path.of(""), MetadataDamage.Kind.CHANGED_BYTES, message);
     }
 
+    static RaftLogCorruptException ofBadSector(Path directory, IOException failure) {
+        return new RaftLogCorruptException(
+                directory,
+                MetadataDamage.Kind.CHANGED_BYTES,
+                "The disk cannot read a file of the metadata in " + directory + " (" + failure.getMessage() + ").");
+    }
+
     RaftLogCorruptException(Path file, MetadataDamage.Kind kind, String message) {
         super(message);
         this.file = file.toString();

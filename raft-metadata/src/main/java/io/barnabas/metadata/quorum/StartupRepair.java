@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import io.barnabas.metadata.quorum.MetadataDamage.Kind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,7 @@ record StartupRepair(
                     || (hasOtherVoters(directory) && !self.isCatchingUp());
             storage.vote().load(hasRun);
             hasVote = true;
-            var last = storage.openLog();
+            var last = openLog();
             if (last.getIndex() == 0 && hasOtherVoters(directory) && !self.isCatchingUp()) {
                 throw new RaftLogCorruptException(
                         directory, Kind.MISSING_FILE, "The metadata log in " + directory + " is missing.");
@@ -84,6 +85,21 @@ record StartupRepair(
             LOG.warn("This node copies the metadata from the active controller, and does not vote until then. If no"
                     + " controller becomes active although all run, see \"The metadata is damaged\" in"
                     + " docs/guides/recover.md");
+        }
+    }
+
+    /** A read error may pass, and may hit all nodes at once. So only the operator has the files set aside for it. */
+    private LogId openLog() throws IOException {
+        try {
+            return storage.openLog();
+        } catch (IOException e) {
+            if (!DurableFiles.isBadSector(e)) {
+                throw e;
+            }
+            var damage = RaftLogCorruptException.ofBadSector(directory, e);
+            throw self.isRepairing()
+                    ? damage
+                    : new IOException(damage.getMessage() + " If that lasts: " + remedy(true), e);
         }
     }
 

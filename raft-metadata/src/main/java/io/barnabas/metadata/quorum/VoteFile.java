@@ -113,7 +113,7 @@ final class VoteFile implements RaftMetaStorage {
 
     /** Empty if the file is missing or damaged. */
     private static Optional<Vote> read(Path path) throws IOException {
-        var content = ByteBuffer.wrap(Files.exists(path) ? DurableFiles.read(path) : new byte[0]);
+        var content = ByteBuffer.wrap(DurableFiles.readIfAble(path));
         if (content.remaining() < HEADER_BYTES + Long.BYTES
                 || content.getLong() != MAGIC
                 || content.getInt() != crcOf(content)) {

@@ -22,6 +22,8 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -300,6 +302,26 @@ class StartupRepairTest {
             try (var voter = new Voter(directory)) {
                 assertTrue(voter.self.isRepairing());
             }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aBadSectorCostsNoVoteAndHasARemedy() throws Exception {
+        for (var name : List.of(VoteFile.NAME, "snapshot/snapshot_20/__raft_snapshot_meta")) {
+            Files.delete(whole.resolve(name));
+            // A read of its first page fails with EIO.
+            Files.createSymbolicLink(whole.resolve(name), Path.of("/proc/self/mem"));
+        }
+
+        var command = assertThrows(IOException.class, () -> new Voter(whole))
+                .getMessage()
+                .split("`", -1)[1];
+        assertEquals(0, new ProcessBuilder("sh", "-c", command).start().waitFor(), command);
+
+        try (var voter = new Voter(whole)) {
+            assertTrue(voter.self.isRepairing());
+            assertEquals(TERM, voter.storage.vote().term());
         }
     }
 

@@ -76,12 +76,37 @@ public record LogDamage(List<DamagedRange> ranges) {
 
     /** The first range with offsets between these two. */
     public Optional<DamagedRange> firstBetween(long fromOffset, long endOffset) {
-        for (int i = 0; i < ranges.size(); i++) {
+        for (int i = firstThatMayReach(fromOffset);
+                i < ranges.size() && ranges.get(i).fromOffset() < endOffset;
+                i++) {
             if (ranges.get(i).overlaps(fromOffset, endOffset)) {
                 return Optional.of(ranges.get(i));
             }
         }
         return Optional.empty();
+    }
+
+    /** The index of the last range with offsets that begins at or before an offset; 0 if there is none. */
+    private int firstThatMayReach(long offset) {
+        int index = countUpTo(offset) - 1;
+        while (index > 0 && ranges.get(index).isEmpty()) {
+            index--;
+        }
+        return Math.max(0, index);
+    }
+
+    /** How many ranges begin at or before an offset. */
+    private int countUpTo(long offset) {
+        int low = 0;
+        for (int high = ranges.size(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (ranges.get(middle).fromOffset() <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** Throws a {@link DamagedRangeException} if damage may hide a record between these offsets. */
@@ -93,15 +118,16 @@ public record LogDamage(List<DamagedRange> ranges) {
 
     /** Whether the segment may have abort markers that its transaction index lacks. */
     public boolean lacksAborts(long segmentOffset) {
-        return !isEmpty() && ranges.contains(DamagedRange.ofFiles(segmentOffset, DamageCause.TRANSACTION_INDEX));
+        return !isEmpty() && includes(DamagedRange.ofFiles(segmentOffset, DamageCause.TRANSACTION_INDEX));
     }
 
     /** Whether this range is nothing new. */
     public boolean includes(DamagedRange range) {
         return range.isEmpty()
-                ? ranges.contains(range)
-                : ranges.stream()
-                        .anyMatch(known ->
-                                known.fromOffset() <= range.fromOffset() && range.endOffset() <= known.endOffset());
+                ? ranges.subList(countUpTo(range.fromOffset() - 1), countUpTo(range.fromOffset()))
+                        .contains(range)
+                : firstBetween(range.fromOffset(), range.fromOffset() + 1)
+                        .filter(known -> range.endOffset() <= known.endOffset())
+                        .isPresent();
     }
 }

@@ -7,13 +7,14 @@ import java.util.List;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.file.DescriptorShortage;
 import io.barnabas.storage.segment.Segment;
 
 /**
  * Reads the intact batches of a segment, and notes the ranges between them that are damaged. For one thread.
  *
- * <p>Behind damage, it goes on where the stated length or the offset index says that a batch begins. It does not search
- * for one, because a record may contain the bytes of a batch.
+ * <p>Behind damage, it goes on where the stated length or the offset index says that a batch begins. Only if the length
+ * is unusable, it searches up to the next index entry ({@link BatchesBehindDamage}).
  */
 public final class WholeBatches {
     /** Further damage extends the last range. */
@@ -28,6 +29,7 @@ public final class WholeBatches {
     private final Segment segment;
     private final long endOffset;
     private final boolean isCutShort;
+    private final Reads reads;
     private final FileWindow file;
     private final EpochRule epochs;
     private final List<DamagedRange> damage = new ArrayList<>();
@@ -37,6 +39,7 @@ public final class WholeBatches {
 
     private int nextPosition;
     private long nextOffset;
+    private int searches;
     private boolean hasEnded;
 
     /** Like the method of a file channel. */
@@ -66,6 +69,7 @@ public final class WholeBatches {
         this.endOffset = extent.endOffset;
         this.isCutShort = fileBytes < extent.sizeBytes;
         this.file = new FileWindow(reads, (int) Math.min(fileBytes, extent.sizeBytes));
+        this.reads = reads;
         this.epochs = epochs;
         this.nextOffset = segment.baseOffset();
     }
@@ -175,18 +179,33 @@ public final class WholeBatches {
     }
 
     private int nextStart(int position, Header header) throws IOException {
-        int stated = header == null ? file.sizeBytes() : header.endPosition;
+        int indexed = indexedAfter(position);
+        if (header != null && (header.endPosition == indexed || headerAt(header.endPosition) != null)) {
+            return Math.min(indexed, header.endPosition);
+        }
+        // A search for each of many damaged places could read a large file again and again.
+        return ++searches > MAX_RANGES
+                ? indexed
+                : new BatchesBehindDamage(reads, indexed, segment.baseOffset())
+                        .after(new BatchesBehindDamage.Place(position, nextOffset), Long.MAX_VALUE)
+                        .map(BatchesBehindDamage.Place::position)
+                        .orElse(indexed);
+    }
+
+    /** The position of the next index entry, or the end of the file. */
+    private int indexedAfter(int position) throws IOException {
         try {
             int indexed = segment.offsetIndex().startAtOrAfterPosition(position + 1);
-            return indexed > position ? Math.min(indexed, stated) : stated;
+            return indexed > position ? Math.min(indexed, file.sizeBytes()) : file.sizeBytes();
         } catch (IOException e) {
             ignoreIfDamage(e);
-            return stated;
+            return file.sizeBytes();
         }
     }
 
+    /** The index only gives hints. If the disk fails, the reads of the batches show it. */
     private static void ignoreIfDamage(IOException failure) throws IOException {
-        if (!FileDamage.caused(failure)) {
+        if (DescriptorShortage.caused(failure)) {
             throw failure;
         }
     }

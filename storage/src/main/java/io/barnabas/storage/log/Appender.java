@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.TimestampType;
@@ -97,7 +98,10 @@ final class Appender {
             if (batch.partitionLeaderEpoch() > leaderEpoch) {
                 break;
             }
-            var check = producers.checkReplicated(batch);
+            // A mirror must know the open transactions, because its source may compact their markers away.
+            var check = origin == AppendOrigin.MIRROR && !producers.isComplete()
+                    ? new ProducerCheck.Reject(ErrorCode.KAFKA_STORAGE_ERROR, "This log waits for its repair.")
+                    : producers.checkReplicated(batch);
             if (!(check instanceof ProducerCheck.Accept)) {
                 return refused(check, logStartOffset);
             }

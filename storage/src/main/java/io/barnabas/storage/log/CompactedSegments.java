@@ -45,6 +45,8 @@ final class CompactedSegments {
         long deleteMs = nowMs + log.config.fileDeleteDelayMs();
         try {
             cleaned.rename(SegmentNames.CLEANED, SegmentNames.SWAP);
+            log.unlisted.forget(
+                    cleaned.baseOffset() + 1, old.get(old.size() - 1).baseOffset() + 1);
             log.chain.replace(old, cleaned);
             log.damage = damage;
             log.publish();

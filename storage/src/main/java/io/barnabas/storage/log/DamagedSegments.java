@@ -3,12 +3,14 @@ package io.barnabas.storage.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
+import io.barnabas.storage.recovery.ProducerRebuild;
 import io.barnabas.storage.segment.Segment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,16 +34,21 @@ public final class DamagedSegments {
      * Refuses reads of these ranges from now on.
      *
      * @param truncationsBefore {@link PartitionLog#truncations} when the check began
-     * @return the ranges that were not known. None if the log has changed since, because that may explain them
+     * @return the ranges that were not known. None of a segment that has changed since, because that may explain them
      */
-    public List<DamagedRange> mark(Segment segment, List<DamagedRange> found, int truncationsBefore) {
-        if (!isUnchanged(segment, truncationsBefore)) {
-            return List.of();
-        }
+    public List<DamagedRange> mark(Map<Segment, List<DamagedRange>> bySegment, int truncationsBefore) {
+        var found = log.gone || log.truncations != truncationsBefore
+                ? List.<DamagedRange>of()
+                : log.chain.all().stream()
+                        .flatMap(segment -> bySegment.getOrDefault(segment, List.of()).stream())
+                        .distinct()
+                        .toList();
         var news = found.stream().filter(range -> !log.damage.includes(range)).toList();
-        log.takeDamage(log.damage.with(found));
-        log.publish();
-        log.segmentList.markStale();
+        if (!found.isEmpty()) {
+            log.takeDamage(log.damage.with(found));
+            log.publish();
+            log.segmentList.markStale();
+        }
         return news;
     }
 
@@ -85,6 +92,11 @@ public final class DamagedSegments {
     /** Each transaction that begins below this offset has its marker, committed or not. Any thread. */
     public long decidedEndOffset() {
         return log.decidedEndOffset;
+    }
+
+    /** Whether damage hides the state of the log's producers. Any thread. */
+    public boolean hidesProducers() {
+        return !log.producers.isComplete();
     }
 
     /** Whether the log has no known damage, and knows its producers. Any thread. */
@@ -148,7 +160,9 @@ public final class DamagedSegments {
             var damage = log.damage
                     .without(range -> range.segmentOffset() == old.baseOffset())
                     .with(left);
-            return new CompactedSegments(log).swap(List.of(old), repaired, damage, nowMs);
+            boolean isSwapped = new CompactedSegments(log).swap(List.of(old), repaired, damage, nowMs);
+            ProducerRebuild.findEarlierBatches(log.producers, log.producerSource(log.chain.nextOffset()));
+            return isSwapped;
         } finally {
             log.chain.keepRemoved(null);
         }

@@ -1,12 +1,15 @@
 package io.barnabas.storage.log;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.segment.Segment;
 
 /**
  * Brings a log to stable storage and remembers how far. Records below the recovery point survive a power loss, and the
@@ -15,6 +18,7 @@ import io.barnabas.storage.file.StorageException;
  */
 final class Flusher {
     private final LogDirectory directory;
+    private final TopicPartition partition;
     private final Path path;
     private final LeaderEpochs epochs;
     private final TopicIdFile topicId;
@@ -34,16 +38,16 @@ final class Flusher {
      * @param onStableStorage whether the partition's directory entry is known to survive a power loss
      */
     Flusher(
-            LogDirectory directory,
-            Path path,
+            LogContext context,
             LeaderEpochs epochs,
             TopicIdFile topicId,
             long recoveryPoint,
             long activeBaseOffset,
             boolean onStableStorage,
             long nowMs) {
-        this.directory = directory;
-        this.path = path;
+        this.directory = context.directory();
+        this.partition = context.partition();
+        this.path = context.path();
         this.epochs = epochs;
         this.topicId = topicId;
         this.recoveryPoint = recoveryPoint;
@@ -148,7 +152,7 @@ final class Flusher {
             for (int i = view.segmentOf(Math.min(recoveryPoint, indexesForcedUpTo)); i <= last; i++) {
                 if (view.sizeBytes(i) > 0 && view.segment(i).baseOffset() < upTo) {
                     newNames |= view.segment(i).baseOffset() >= recoveryPoint;
-                    view.segment(i).force(i < last);
+                    force(view.segment(i), i < last);
                 }
             }
             if (newNames && !namesForced && !lastNamesForced) {
@@ -164,6 +168,16 @@ final class Flusher {
         } catch (IOException e) {
             throw directory.failUnlessOutOfDescriptors(
                     "Cannot flush " + path.getFileName() + " up to offset " + upTo, e);
+        }
+    }
+
+    /** A missing file is damage of this log, unless the whole directory is gone. */
+    synchronized void force(Segment segment, boolean withIndexes) throws IOException {
+        if (!segment.forceWhatIsLeft(withIndexes)) {
+            if (!directory.disk().isDirectory(path)) {
+                throw new NoSuchFileException(segment.log().path().toString());
+            }
+            directory.suspects().add(partition, segment.baseOffset());
         }
     }
 

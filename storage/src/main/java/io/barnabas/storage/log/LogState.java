@@ -127,14 +127,7 @@ final class LogState {
         this.cleanedOffset = Math.min(cleanedOffset, loaded.nextOffset());
         producers.highWatermark(this.highWatermark);
         this.flusher = new Flusher(
-                context.directory(),
-                context.path(),
-                epochs,
-                topicId,
-                loaded.recoveryPoint(),
-                chain.active().baseOffset(),
-                onStableStorage,
-                nowMs);
+                context, epochs, topicId, loaded.recoveryPoint(), chain.active().baseOffset(), onStableStorage, nowMs);
         this.recoveryCheckpoint = new RecoveryCheckpoint(flusher, loaded.recoveryPoint());
         takeDamage(loaded.damage());
         updateView();
@@ -163,7 +156,7 @@ final class LogState {
     private void forceBatches(Segment segment) throws IOException {
         synchronized (flusher) {
             context.directory().ensureOnline();
-            segment.force(false);
+            flusher.force(segment, false);
         }
     }
 

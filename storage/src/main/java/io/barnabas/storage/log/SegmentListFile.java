@@ -71,7 +71,10 @@ final class SegmentListFile {
         return begin(fromOffset, endOffset, Optional.empty());
     }
 
-    /** Like {@link #beginChange}. A segment with the base offset of the replacement exists throughout, and stays listed. */
+    /**
+     * Like {@link #beginChange}. A segment with the base offset of the replacement exists throughout, and stays listed. The
+     * others get notes, which the caller deletes once a start would complete the swap.
+     */
     boolean beginSwap(Segment replacement, long endOffset) throws StorageException {
         return begin(replacement.baseOffset(), endOffset, Optional.of(replacement));
     }
@@ -80,9 +83,13 @@ final class SegmentListFile {
             throws StorageException {
         long first = log.view.segment(log.view.segmentOf(fromOffset)).baseOffset();
         try {
-            unlisted.forget(replacement.isPresent() ? first + 1 : first, endOffset);
             if (replacement.isPresent()) {
                 unlisted.shrink(first, replacement.get().sizeBytes());
+                log.view.segments().stream()
+                        .filter(each -> first < each.baseOffset() && each.baseOffset() < endOffset)
+                        .forEach(unlisted::rolled);
+            } else {
+                unlisted.forget(first, endOffset);
             }
             if (mayBeSealed) {
                 unlist(first, endOffset, replacement);

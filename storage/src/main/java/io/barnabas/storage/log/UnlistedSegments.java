@@ -37,7 +37,9 @@ final class UnlistedSegments {
     }
 
     private synchronized void write(RollNote note) {
-        notes.add(note);
+        if (!notes.contains(note)) {
+            notes.add(note);
+        }
         try {
             context.disk().write(context.path().resolve(note.fileName()), new byte[0]);
         } catch (IOException e) {

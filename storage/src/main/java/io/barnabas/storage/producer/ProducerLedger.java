@@ -169,7 +169,10 @@ public final class ProducerLedger {
         if (!isComplete()) {
             return source == Source.REPLICATION
                     ? ProducerCheck.ACCEPT
-                    : rules.reject(ErrorCode.KAFKA_STORAGE_ERROR, batch, "must wait for the repair of the log");
+                    : rules.reject(
+                            ErrorCode.KAFKA_STORAGE_ERROR,
+                            batch,
+                            "must wait until the damage of this log is repaired or given up. See `barnabas damage list`");
         }
         if (state == null
                 && source != Source.REPLICATION
@@ -435,9 +438,10 @@ public final class ProducerLedger {
         return last;
     }
 
-    /** Every producer remembered, for DescribeProducers. */
+    /** Every producer remembered, for DescribeProducers. None after {@link #stopAt}, because they are out of date. */
     public List<ActiveProducer> activeProducers() {
         return producers.values().stream()
+                .filter(state -> isComplete())
                 .map(state -> new ActiveProducer(
                         state.producerId(),
                         state.epoch(),

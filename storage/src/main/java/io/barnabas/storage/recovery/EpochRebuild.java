@@ -13,7 +13,6 @@ import io.barnabas.storage.segment.Segment;
  * it was written. After a crash, a log may begin at an earlier offset again. Runs on the thread that loads the log.
  */
 final class EpochRebuild {
-    private static final int NONE = -1;
     /** An epoch that no batch has. The search for it reads a segment to its end. */
     private static final int UNKNOWN = Integer.MAX_VALUE;
 
@@ -28,9 +27,10 @@ final class EpochRebuild {
      */
     static List<Integer> rebuild(LeaderEpochs epochs, List<Segment> segments, long endOffset) throws IOException {
         var damaged = new ArrayList<Integer>(0);
+        var found = new BatchEpochs(epochs);
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < endOffset; i++) {
             int next = i + 1 < segments.size() ? firstEpoch(segments.get(i + 1)) : UNKNOWN;
-            if (!read(epochs, segments.get(i), next, endOffset)) {
+            if (!read(found, segments.get(i), next, endOffset)) {
                 damaged.add(i);
             }
         }
@@ -44,16 +44,14 @@ final class EpochRebuild {
     }
 
     /** Returns false if bytes that are no batch end the search. */
-    private static boolean read(LeaderEpochs epochs, Segment segment, int next, long endOffset) throws IOException {
+    private static boolean read(BatchEpochs epochs, Segment segment, int next, long endOffset) throws IOException {
         try (var headers = headers(segment)) {
             int position = 0;
             while (headers != null && headers.next()) {
                 if (headers.baseOffset() >= endOffset) {
                     return true;
                 }
-                if (headers.leaderEpoch() > epochs.latest().orElse(NONE)) {
-                    epochs.assign(headers.leaderEpoch(), headers.baseOffset());
-                }
+                epochs.add(headers.leaderEpoch(), headers.baseOffset());
                 if (headers.leaderEpoch() == next) {
                     return true;
                 }

@@ -37,11 +37,13 @@ final class ExpectedSegments {
     /** The sizes of the segments that were rolled, but perhaps not flushed. */
     private final Map<Long, Long> rolled = new HashMap<>();
 
+    private final Map<Long, Long> nextOffsets = new HashMap<>();
     private final Set<Long> missing = new HashSet<>();
     private final List<DamagedRange> found = new ArrayList<>();
     /** Whether the file is as it should be for these segments, and has its seal. */
-    private final boolean isUpToDate;
+    private boolean isUpToDate;
 
+    private final boolean isSealed;
     private final boolean cleanShutdown;
 
     ExpectedSegments(LogDirectory logDirectory, Path directory, Set<String> names, boolean cleanShutdown)
@@ -50,11 +52,12 @@ final class ExpectedSegments {
         this.directory = directory;
         this.cleanShutdown = cleanShutdown;
         boolean exists = names.contains(SegmentList.FILE);
-        boolean isSealed = names.contains(SegmentList.SEAL);
+        boolean hasSeal = names.contains(SegmentList.SEAL);
         var stored = exists ? read() : SegmentList.EMPTY;
         // On a full disk, operators delete all files that end like the seal.
-        list = isSealed || (cleanShutdown && logDirectory.hadListsAtShutdown()) ? stored : stored.withoutSegments();
-        isUpToDate = exists ? isSealed && !stored.equals(SegmentList.EMPTY) : !isSealed;
+        isSealed = hasSeal || (cleanShutdown && logDirectory.hadListsAtShutdown());
+        list = isSealed ? stored : stored.withoutSegments();
+        isUpToDate = exists ? hasSeal && !stored.equals(SegmentList.EMPTY) : !hasSeal;
         notes = names.stream().flatMap(name -> RollNote.parse(name).stream()).toList();
         notes.forEach(note -> rolled.merge(note.baseOffset(), note.sizeBytes(), Math::min));
         list.segments().stream()
@@ -87,10 +90,30 @@ final class ExpectedSegments {
         var all = new TreeSet<>(present);
         all.addAll(expected);
         for (long base : expected) {
-            if (!present.contains(base) && present.higher(base) != null && all.higher(base) > logStartOffset) {
+            if (!present.contains(base)
+                    && present.higher(base) != null
+                    && all.higher(base) > logStartOffset
+                    && !isMergedAway(base, present.lower(base))) {
                 standIn(base, names);
             }
         }
+    }
+
+    /** Whether a compaction has put its offsets into the segment before it: an interrupted one, or another program's. */
+    private boolean isMergedAway(long base, Long previous) throws IOException {
+        if (previous == null || (isSealed && !rolled.containsKey(base))) {
+            return false;
+        }
+        if (!nextOffsets.containsKey(previous)) {
+            var file = directory.resolve(SegmentNames.name(previous, SegmentNames.LOG));
+            nextOffsets.put(previous, Leftovers.nextOffset(logDirectory.disk(), file, previous));
+        }
+        return nextOffsets.get(previous) > base;
+    }
+
+    /** Whether Apache Kafka or an earlier release may have used the log after it was found to lack records. */
+    boolean mayHaveBeenUsedWithHoles() {
+        return !isSealed && list.damage().hidesRecords();
     }
 
     private void standIn(long base, Set<String> names) throws IOException {
@@ -190,6 +213,19 @@ final class ExpectedSegments {
                 .with(found)
                 .without(range -> !bases.contains(range.segmentOffset()))
                 .below(nextOffset);
+    }
+
+    /** Must come before the start deletes a segment, so that a crash does not make it look lost. */
+    void forget(long base) throws IOException {
+        for (var note : notes) {
+            if (note.baseOffset() == base) {
+                logDirectory.disk().delete(directory.resolve(note.fileName()));
+            }
+        }
+        if (closed.containsKey(base)) {
+            logDirectory.disk().delete(directory.resolve(SegmentList.SEAL));
+            isUpToDate = false;
+        }
     }
 
     /** Deletes the notes that are no longer needed or true, and returns the others. */

@@ -90,7 +90,7 @@ final class Leftovers {
         disk.forceDirectory(directory);
     }
 
-    private static long nextOffset(Disk disk, Path file, long baseOffset) throws IOException {
+    static long nextOffset(Disk disk, Path file, long baseOffset) throws IOException {
         try (var channel = disk.open(file)) {
             var scan = new BatchScan(channel, 0, channel.size());
             long next = baseOffset;

@@ -155,6 +155,14 @@ public final class LogLoader {
             epochs.truncateFromStart(logStart);
         }
         var damage = expected.damage(segments, nextOffset);
+        long activeOffset = last().baseOffset();
+        if (reindexed.contains(activeOffset) && !damage.inSegment(activeOffset).isEmpty()) {
+            rebuilt.add(activeOffset);
+        }
+        if (expected.mayHaveBeenUsedWithHoles() && !damage.isEmpty()) {
+            // Another program may have guessed the producers across the hole.
+            producers.cutSnapshotsAbove(damage.ranges().get(0).fromOffset());
+        }
         // The repair fills these indexes, when it has all markers.
         reindexed.removeIf(base -> !damage.inSegment(base).isEmpty());
         var source = new ProducerRebuild.Source(segments, logStart, nextOffset, cleanedOffset, damage);
@@ -243,6 +251,11 @@ public final class LogLoader {
         producers.deleteStraySnapshots(bases, names);
         long writtenEnd = cleanShutdown || logDirectory.hasLostNoWrite() ? Long.MAX_VALUE : recoveryPoint;
         var recovery = new SegmentRecovery(files, directory, indexIntervalBytes, epochs, writtenEnd, scannedBytes);
+        // The later segments are not read, so one changed batch must not replace the epochs that are known.
+        var reindexing = epochs.size() == 0
+                ? recovery
+                : new SegmentRecovery(
+                        files, directory, indexIntervalBytes, epochs.copyTo(directory), writtenEnd, scannedBytes);
         var summarized = summary == null || bases.isEmpty() ? null : openSummarized(bases.get(bases.size() - 1), names);
         if (summarized == null) {
             summary = null;
@@ -276,7 +289,7 @@ public final class LogLoader {
                 trusted = false;
             }
             if (isClosed && trusted) {
-                segments.add(checked(segment, base, nextBase, recovery, names));
+                segments.add(checked(segment, base, nextBase, reindexing, names));
                 continue;
             }
             if (isClosed && expected.wasWritten(base)) {
@@ -475,6 +488,7 @@ public final class LogLoader {
     }
 
     private void deleteFiles(long base) throws IOException {
+        expected.forget(base);
         for (var suffix : List.of(
                 SegmentNames.LOG,
                 SegmentNames.INDEX,

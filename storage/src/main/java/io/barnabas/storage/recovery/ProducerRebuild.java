@@ -78,6 +78,11 @@ public final class ProducerRebuild {
         producers.addBatchesOfStore();
     }
 
+    /** Looks again for the batches that producers may retry, because a hole may have hidden them. */
+    public static void findEarlierBatches(ProducerLedger producers, Source log) {
+        new EarlierBatchSearch(producers.earlierBatches(), log.segments, log.endOffset).run();
+    }
+
     /**
      * Fills the transaction indexes of segments that were complete on the disk, apart from an index. This does not
      * change the ledger: compaction may have removed markers from these segments, and transactions that were open in an

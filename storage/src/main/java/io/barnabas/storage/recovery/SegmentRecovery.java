@@ -14,6 +14,8 @@ import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.file.OpenFiles;
+import io.barnabas.storage.producer.AbortedTransaction;
+import io.barnabas.storage.producer.TransactionIndex;
 import io.barnabas.storage.segment.BatchHeaders;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.Segment;
@@ -37,7 +39,7 @@ final class SegmentRecovery {
     private final OpenFiles files;
     private final Path directory;
     private final int indexIntervalBytes;
-    private final LeaderEpochs epochs;
+    private final BatchEpochs epochs;
     private final long writtenEndOffset;
     private final LongConsumer scannedBytes;
 
@@ -70,12 +72,13 @@ final class SegmentRecovery {
         this.files = files;
         this.directory = directory;
         this.indexIntervalBytes = indexIntervalBytes;
-        this.epochs = epochs;
+        this.epochs = new BatchEpochs(epochs);
         this.scannedBytes = scannedBytes;
     }
 
     /** @param mayCut false if no crash explains bad bytes. They then stay, because whole batches may follow them */
     Recovered recover(long baseOffset, boolean mayCut, long nowMs) throws IOException {
+        var knownAborts = writtenEndOffset == Long.MAX_VALUE ? readAborts(baseOffset) : List.<AbortedTransaction>of();
         for (var suffix : new String[] {SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.TXN_INDEX}) {
             files.disk().delete(directory.resolve(SegmentNames.name(baseOffset, suffix)));
         }
@@ -86,9 +89,11 @@ final class SegmentRecovery {
             int sizeBytes = (int) Math.min(fileSize, Integer.MAX_VALUE);
             var holes = new ArrayList<DamagedRange>(0);
             var end = read(segment, new Place(0, baseOffset), sizeBytes);
+            var search =
+                    end.position() < fileSize ? new BatchesBehindDamage(channel::read, sizeBytes, baseOffset) : null;
             while (end.position() < fileSize) {
                 OldFormat.refuse(channel, segment.log().path(), end.position(), fileSize);
-                var next = new BatchesBehindDamage(channel::read, sizeBytes, baseOffset).after(end, writtenEndOffset);
+                var next = search.after(end, writtenEndOffset);
                 if (next.isEmpty()) {
                     break;
                 }
@@ -96,6 +101,13 @@ final class SegmentRecovery {
                         baseOffset, end.offset(), next.get().offset(), end.position(), DamageCause.CHANGED_BYTES));
                 scannedBytes.accept(next.get().position() - end.position());
                 end = read(segment, next.get(), sizeBytes);
+            }
+            for (var aborted : knownAborts) {
+                // If its marker is given up, nothing else tells that the transaction was aborted.
+                if (!holes.isEmpty()
+                        && aborted.lastOffset() < holes.get(holes.size() - 1).endOffset()) {
+                    segment.transactionIndex().append(aborted);
+                }
             }
             long lastCut = -1;
             long cut = fileSize - end.position();
@@ -113,11 +125,25 @@ final class SegmentRecovery {
         }
     }
 
+    /** The entries of a transaction index that no crash has touched; none if it is damaged. */
+    private List<AbortedTransaction> readAborts(long baseOffset) throws IOException {
+        var file = files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.TXN_INDEX)));
+        try {
+            var index = new TransactionIndex(
+                    file, baseOffset, file.exists() ? files.disk().sizeBytes(file.path()) : 0);
+            return index.isSane(Long.MAX_VALUE) ? index.all() : List.of();
+        } catch (IOException e) {
+            // It is rebuilt in any case, and a failing disk shows at the next step.
+            return List.of();
+        } finally {
+            file.discard();
+        }
+    }
+
     /** Notes the batches from a place up to the first bad one, and returns where that begins. */
     private Place read(Segment segment, Place start, int sizeBytes) throws IOException {
         var scan = new BatchScan(segment.log().channel(), start.position(), sizeBytes, READ.get());
         long expected = start.offset();
-        long previousOffset = start.offset();
         int reported = start.position();
         while (scan.next() && follows(scan, expected, segment.baseOffset())) {
             var batch = scan.batch();
@@ -129,8 +155,7 @@ final class SegmentRecovery {
                     batch.lastOffset(),
                     batch.maxTimestamp(),
                     isBehindDamage ? -1 : indexIntervalBytes);
-            noteEpoch(batch.partitionLeaderEpoch(), batch.baseOffset(), previousOffset);
-            previousOffset = batch.baseOffset();
+            epochs.add(batch.partitionLeaderEpoch(), batch.baseOffset());
             expected = batch.nextOffset();
             if (scan.position() - reported >= REPORTED_BYTES) {
                 scannedBytes.accept(scan.position() - reported);
@@ -139,20 +164,6 @@ final class SegmentRecovery {
         }
         scannedBytes.accept(scan.position() - reported);
         return new Place(scan.position(), expected);
-    }
-
-    /** Skips epochs that are already known. This happens when an old segment only gets new indexes. */
-    private void noteEpoch(int epoch, long offset, long previousOffset) {
-        if (epoch >= 0 && epoch < epochs.epochAt(offset).orElse(-1)) {
-            // The file may still have an epoch that had no records and was removed before this batch came. Or the batch
-            // before has a changed epoch, which no checksum covers.
-            boolean isPreviousWrong = epoch < epochs.epochAt(previousOffset).orElse(-1)
-                    && epoch >= epochs.epochAt(previousOffset - 1).orElse(-1);
-            epochs.truncateFromEnd(isPreviousWrong ? previousOffset : offset);
-        }
-        if (epoch > epochs.latest().orElse(-1)) {
-            epochs.assign(epoch, offset);
-        }
     }
 
     /** The last offset in a segment that will be deleted; −1 if it is unknown. */

@@ -2,11 +2,16 @@ package io.barnabas.storage.repair;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
+import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.damage.WholeBatches.Extent;
+import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.UncachedReads;
 import io.barnabas.storage.log.PartitionLog;
 
@@ -31,20 +36,21 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
 
     Walk open(Extent extent, Optional<UncachedReads> uncached) throws IOException {
         var file = extent.segment().log();
-        WholeBatches.EpochRule epochs = checksEpochs ? this::allows : WholeBatches.EpochRule.ANY;
+        WholeBatches.EpochRule epochs = checksEpochs ? this::matches : WholeBatches.EpochRule.ANY;
         try {
             var channel = file.acquire();
             try {
-                long fileBytes = channel.size();
+                long fileBytes = readableBytes(channel);
                 var direct = uncached.flatMap(
                         reads -> reads.open(file, log.directory().directReadBlocks()));
                 WholeBatches.Reads reads = direct.isPresent() ? direct.get()::read : channel::read;
-                return new Walk(new WholeBatches(extent, reads, fileBytes, epochs), () -> {
-                    file.release();
-                    if (direct.isPresent()) {
-                        direct.get().close();
-                    }
-                });
+                return new Walk(
+                        new WholeBatches(extent, new SectorReads(reads, this::blamesFile), fileBytes, epochs), () -> {
+                            file.release();
+                            if (direct.isPresent()) {
+                                direct.get().close();
+                            }
+                        });
             } catch (IOException | RuntimeException e) {
                 file.release();
                 throw e;
@@ -57,8 +63,42 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
         }
     }
 
+    private long readableBytes(FileChannel channel) throws IOException {
+        try {
+            return channel.size();
+        } catch (IOException e) {
+            if (blamesFile(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    /** The log has taken its leader epochs from its own batches. Those of another cluster may have none. */
+    private boolean matches(int epoch, long offset) {
+        int known = log.epochAt(offset).orElse(-1);
+        return known < 0 || epoch == known || epoch == -1;
+    }
+
+    /** Whether a read has failed because of one file, as at a bad sector, while others of the disk can be read. */
+    boolean blamesFile(IOException failure) {
+        if (failure instanceof StorageException
+                || failure instanceof ClosedChannelException
+                || DescriptorShortage.caused(failure)
+                || log.isGone()) {
+            return false;
+        }
+        try {
+            log.directory().disk().readAll(log.path().resolve(PartitionMetadataFile.FILE));
+            return true;
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+            return false;
+        }
+    }
+
     /**
-     * Whether the log's leader epochs fit a batch. A log that was copied after a compaction may have learned too late of
+     * Whether the log's leader epochs fit a batch of another replica. A log that was copied after a compaction may have learned too late of
      * the next epoch, and the batches of another cluster may have none.
      */
     boolean allows(int epoch, long offset) {

@@ -147,7 +147,7 @@ public final class LogCheck {
         if (!segment.log().exists()) {
             add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.MISSING_FILE));
             checkBatches(extent);
-        } else if (fails(() -> ensure(disk.sizeBytes(segment.log().path()) >= extent.sizeBytes()))) {
+        } else if (cannotRead(() -> ensure(disk.sizeBytes(segment.log().path()) >= extent.sizeBytes()))) {
             checkBatches(extent);
         }
         // Damaged batches make a sound index look wrong.
@@ -158,12 +158,13 @@ public final class LogCheck {
         if (misfits) {
             checkBatches(extent);
         }
-        if ((misfits && !found.containsKey(segment)) || fails(() -> probeIndexes(segment, isClosed))) {
+        if ((misfits && !found.containsKey(segment)) || cannotRead(() -> probeIndexes(segment, isClosed))) {
             add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.INDEX));
         }
         var aborts = segment.transactionIndex();
         if (!aborts.isEmpty()
-                && fails(() -> ensure(!aborts.all().isEmpty() && aborts.file().exists()))) {
+                && cannotRead(
+                        () -> ensure(!aborts.all().isEmpty() && aborts.file().exists()))) {
             add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.TRANSACTION_INDEX));
         }
     }
@@ -200,6 +201,17 @@ public final class LogCheck {
         }
     }
 
+    private boolean cannotRead(Step step) throws IOException {
+        try {
+            return fails(step);
+        } catch (IOException e) {
+            if (walks.blamesFile(e)) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
     /** A file that is cut during the check is found by the next one. */
     private void guarded(Step step) throws StorageException {
         log.directory().ensureOnline();
@@ -218,8 +230,6 @@ public final class LogCheck {
 
     /** Has the log refuse reads of what was found, and returns what is new of that. For its owner, while nothing is staged. */
     public List<DamagedRange> mark() {
-        var news = new ArrayList<DamagedRange>();
-        found.forEach((segment, ranges) -> news.addAll(new DamagedSegments(log).mark(segment, ranges, truncations)));
-        return news.stream().distinct().toList();
+        return new DamagedSegments(log).mark(found, truncations);
     }
 }

@@ -60,6 +60,7 @@ public final class SegmentRewrite implements AutoCloseable {
     private boolean hasOwn;
 
     private long nextOffset;
+    private boolean hasAcceptedGap;
     private boolean isInstalled;
 
     public SegmentRewrite(BatchWalks walks, long segmentOffset) {
@@ -164,6 +165,7 @@ public final class SegmentRewrite implements AutoCloseable {
 
     /** Accepts that a part of a hole has no records, apart from those that the segment has itself. */
     public void acceptGap() throws StorageException {
+        hasAcceptedGap = true;
         writing(() -> {});
     }
 
@@ -233,13 +235,11 @@ public final class SegmentRewrite implements AutoCloseable {
                 .toList();
     }
 
-    /** Bytes that could not be read may still be of use to a person. A disk without room keeps only those that nobody has. */
+    /** Bytes that could not be read may be of use to a person, unless others have replaced all of them. */
     private void prepareStray() throws IOException {
         var directory = log.directory();
         boolean hasBadBytes = damage.stream().anyMatch(range -> range.position() != DamagedRange.NO_POSITION);
-        if (hasBadBytes
-                && extent.segment().log().exists()
-                && (!left.isEmpty() || directory.reserve().roomToCopy() > extent.sizeBytes())) {
+        if (hasBadBytes && extent.segment().log().exists() && (!left.isEmpty() || hasAcceptedGap)) {
             aside = log.path().resolveSibling(PartitionDirectory.strayName(log.partition(), directory.newId()));
             directory.disk().createDirectory(aside);
             directory.disk().forceDirectory(directory.path());

@@ -2,6 +2,7 @@ package io.barnabas.storage.segment;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -427,6 +428,21 @@ public final class Segment {
             force(offsetIndex.file());
             force(timeIndex.file());
             transactionIndex.force();
+        }
+    }
+
+    /** Like {@link #force}, but goes on without the files that are missing, and then returns false. */
+    public boolean forceWhatIsLeft(boolean withIndexes) throws IOException {
+        try {
+            force(withIndexes);
+            return true;
+        } catch (NoSuchFileException e) {
+            for (var file : withIndexes ? files() : List.of(log())) {
+                if (file.exists()) {
+                    force(file);
+                }
+            }
+            return false;
         }
     }
 

@@ -34,7 +34,8 @@ public final class Checkpoints {
 
     /**
      * The entry that has the checksum of the others, because a changed digit could delete records. No topic has this name.
-     * Apache Kafka and earlier releases ignore the entry, and drop it when they write the file.
+     * Apache Kafka and earlier releases ignore the entry. If Kafka keeps it while it changes the cleaned offsets, the logs are
+     * only compacted once more.
      */
     private static final TopicPartition CHECKSUM = new TopicPartition("barnabas:checksum", 0);
 

@@ -11,6 +11,7 @@ import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.LogView;
@@ -60,7 +61,7 @@ final class CopyFeed {
      * @throws DamagedSourceException if the log has a damaged batch
      */
     int step(int maxBytes, long nowMs) throws StorageException, DamagedSourceException {
-        if (copy.isPartlyTruncated()) {
+        if (isSpoilt()) {
             copyAnew(source.view().localStartOffset(), nowMs);
             trusted = true;
         }
@@ -86,9 +87,14 @@ final class CopyFeed {
         var to = copy.view();
         return cutOffset.get() == NOT_CUT
                 && trusted
-                && !copy.isPartlyTruncated()
+                && !isSpoilt()
                 && to.logEndOffset() == from.logEndOffset()
                 && to.localStartOffset() >= from.localStartOffset();
+    }
+
+    /** Nobody repairs a copy. */
+    private boolean isSpoilt() {
+        return copy.isPartlyTruncated() || !new DamagedSegments(copy).isWhole();
     }
 
     private void followCut(long nowMs) throws StorageException {

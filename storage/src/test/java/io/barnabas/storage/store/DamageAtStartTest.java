@@ -5,16 +5,22 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.storage.checkpoint.CleanShutdown;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.RealDisk;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.DamagedSegments;
@@ -80,7 +86,7 @@ class DamageAtStartTest {
                 ErrorCode.KAFKA_STORAGE_ERROR,
                 assertInstanceOf(AppendResult.Rejected.class, refused).error());
         append(0, transactional(1));
-        append(0, new EndTransactionMarker(false, 0).toBatch(1, (short) 0, NOW));
+        append(0, marker(false));
         roll();
         store.close();
         open();
@@ -115,7 +121,7 @@ class DamageAtStartTest {
     void aLostSnapshotReopensNoTransactionThatCompactionHasRemoved() throws IOException {
         append(0, transactional(0));
         roll();
-        append(0, new EndTransactionMarker(true, 0).toBatch(1, (short) 0, NOW));
+        append(0, marker(true));
         roll();
         for (var old : List.copyOf(log.view().segments().subList(0, 2))) {
             var empty = log.createCleanedSegment(old.baseOffset());
@@ -136,8 +142,7 @@ class DamageAtStartTest {
     @ValueSource(ints = {6, 11, 64})
     void aKilledProcessKeepsTheBatchesBehindDamage(int position) throws IOException {
         appendPlain(0, 4);
-        Files.writeString(log.directory().bootMarker(), PAGE_CACHE + "\n");
-        store.abandon();
+        kill();
         overwrite(0, positions[1] + position, 1);
 
         open();
@@ -181,8 +186,7 @@ class DamageAtStartTest {
         appendPlain(0, 2);
         roll();
         appendPlain(0, 1);
-        Files.writeString(log.directory().bootMarker(), PAGE_CACHE + "\n");
-        store.abandon();
+        kill();
         Files.write(file(0, ".log"), Arrays.copyOf(copy.array(), positions[1]));
 
         open();
@@ -207,6 +211,41 @@ class DamageAtStartTest {
         open();
 
         assertEquals(List.of("0..2"), damage());
+    }
+
+    @Test
+    void aSegmentIsMissedAfterACrashAtAnyStepOfItsCompaction() throws IOException {
+        for (int steps = 0, done = -1; done < 0; steps++) {
+            var disk = new SimulatedDisk();
+            var data = Path.of("/data");
+            store.abandon();
+            store = StoredLogs.open(disk, CONFIG, data);
+            log = store.create(StoredLogs.partition(0), CONFIG);
+            copy.clear();
+            for (int i = 0; i < 2; i++) {
+                appendPlain(0, 1);
+                roll();
+            }
+            log.flush(NOW);
+            log.listSegments();
+            var cleaned = log.createCleanedSegment(0);
+            cleaned.write(new ByteBuffer[] {copy.slice(0, positions[2])}, 1, positions[2]);
+            disk.lose(log.view().segment(1).log().path());
+            var left = new AtomicInteger(steps);
+            disk.failWhen((operation, path) -> !operation.equals("read") && left.getAndDecrement() <= 0);
+            try {
+                done = log.replaceSegments(log.view().segments().subList(0, 2), cleaned, 0, NOW) ? steps : -1;
+            } catch (StorageException e) {
+                assertTrue(SimulatedDisk.isSimulated(e), e::toString);
+            }
+            disk.failWhen((operation, path) -> false);
+            store.abandon();
+
+            store = StoredLogs.open(disk, CONFIG, data);
+            log = StoredLogs.log(store, 0);
+
+            assertEquals(log.view().segment(0).sizeBytes() == positions[2] ? List.of() : List.of("1..2"), damage());
+        }
     }
 
     @Test
@@ -281,10 +320,211 @@ class DamageAtStartTest {
     }
 
     @Test
+    void epochsThatAreReadFromTheBatchesLeaveOutAChangedOne() throws IOException {
+        appendPlain(0, 3);
+        appendPlain(3, 1);
+        store.close();
+        overwrite(0, positions[1] + 14, 1);
+        Files.delete(directory.resolve("topic-0").resolve(LeaderEpochs.FILE));
+
+        open();
+
+        assertEquals(List.of(new EpochStart(0, 0), new EpochStart(3, 3)), log.epochsBelow(9));
+    }
+
+    @Test
+    void aFlushOfADeletedSegmentLeavesTheDirectoryOnline() throws IOException {
+        appendPlain(0, 1);
+        roll();
+        appendPlain(0, 1);
+        log.view().segment(0).discard();
+        delete(0, ".log");
+
+        log.flush(NOW);
+
+        assertEquals(1, log.directory().suspects().take().size());
+    }
+
+    @Test
+    void aRepairBringsBackTheBatchesThatAProducerMayRetry() throws IOException {
+        append(0, idempotent(0));
+        roll();
+        append(0, idempotent(1));
+        store.close();
+        delete(0, ".log");
+        open();
+
+        repair(0);
+
+        assertTrue(log.isDuplicate(idempotent(0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".index", ".txnindex"})
+    void anActiveSegmentWithAHoleAndALostIndexKeepsItsAborts(String ending) throws IOException {
+        append(0, transactional(0));
+        append(0, marker(false));
+        appendPlain(0, 3);
+        store.close();
+        overwrite(0, positions[3] + 64, 1);
+        delete(0, ending);
+
+        open();
+        repair(0);
+
+        assertEquals(List.of("0..1"), aborted());
+    }
+
+    @Test
+    void aMoveDoesNotPromoteACopyWithAHole(@TempDir Path second) throws Exception {
+        appendPlain(0, 4);
+        store.close();
+        openIn(directory, second);
+        var target = StoredLogs.otherDirectory(store, log);
+        store.move(log, target).copy(10_000, NOW);
+        Files.writeString(target.bootMarker(), PAGE_CACHE + "\n");
+        store.abandon();
+        try (var found = Files.list(second)) {
+            var future =
+                    found.filter(path -> path.toString().endsWith("-future")).findFirst();
+            var bytes = Arrays.copyOf(copy.array(), positions[4]);
+            bytes[positions[1] + 64]++;
+            Files.write(future.orElseThrow().resolve(file(0, ".log").getFileName()), bytes);
+        }
+
+        openIn(directory, second);
+        var move = store.moveOf(log.partition()).orElseThrow();
+        while (move.copy(10_000, NOW) > 0) {}
+
+        assertEquals(copy.flip(), StoredLogs.bytes(move.swap(NOW).read(0, 10_000, ReadIsolation.LOG_END, true)));
+    }
+
+    @Test
+    void newIndexesOfAnOldSegmentLeaveTheEpochsAlone() throws IOException {
+        appendPlain(3, 3);
+        roll();
+        appendPlain(5, 2);
+        store.close();
+        overwrite(0, positions[1] + 15, 1);
+        delete(0, ".index");
+
+        open();
+
+        assertEquals(List.of(new EpochStart(3, 0), new EpochStart(5, 3)), log.epochsBelow(9));
+    }
+
+    @Test
+    void theBatchesBetweenSeveralDamagedOnesAndATornOneStay() throws IOException {
+        appendPlain(0, 12);
+        kill();
+        Files.write(file(0, ".log"), Arrays.copyOf(copy.array(), positions[12] - 5));
+        overwrite(0, positions[1] + 11, 1);
+        overwrite(0, positions[5] + 8, 9);
+        overwrite(0, positions[9] + 64, 1);
+
+        open();
+
+        assertEquals(List.of("1..2", "5..6", "9..10"), damage());
+        assertEquals(11, log.view().logEndOffset());
+    }
+
+    @Test
+    void batchesInsideOfATornRecordAreNotTakenForTheLog() throws IOException {
+        appendPlain(0, 1);
+        var inner = ByteBuffer.allocate(500).put(plain().putLong(0, 7)).put(plain().putLong(0, 8));
+        append(0, new RecordBatchBuilder().append(NOW, null, inner.array()).build());
+        kill();
+        Files.write(file(0, ".log"), Arrays.copyOf(copy.array(), positions[2] - 1 - inner.remaining()));
+
+        open();
+
+        assertEquals(1, log.view().logEndOffset());
+    }
+
+    @Test
+    void aBatchInsideOfADamagedRecordHidesNoLaterOne() throws IOException {
+        appendPlain(0, 1);
+        var inner = ByteBuffer.allocate(200).put(plain().putLong(0, 1_000));
+        append(0, new RecordBatchBuilder().append(NOW, null, inner.array()).build());
+        appendPlain(0, 3);
+        kill();
+        overwrite(0, positions[1] + 8, 9);
+
+        open();
+
+        assertEquals(List.of("1..2"), damage());
+        assertEquals(5, log.view().logEndOffset());
+    }
+
+    @Test
+    void anAbortMarkerThatIsGivenUpAfterAKillCommitsNothing() throws IOException {
+        append(0, transactional(0));
+        append(0, marker(false));
+        append(0, transactional(1));
+        append(0, marker(true));
+        kill();
+        overwrite(0, positions[1] + 64, 1);
+        open();
+
+        var damaged = new DamagedSegments(log);
+        damaged.rollIfDamaged(NOW);
+        try (var rewrite = new SegmentRewrite(new BatchWalks(log, true), 0)) {
+            rewrite.acceptGap();
+            assertTrue(rewrite.finish(Optional.empty(), NOW) && rewrite.install(NOW));
+        }
+        damaged.resumeProducers(NOW);
+
+        assertEquals(List.of("0..1"), aborted());
+    }
+
+    @Test
+    void aSnapshotThatAnotherProgramTookAcrossAHoleHidesNoAbort() throws IOException {
+        append(0, plain());
+        roll();
+        append(0, plain());
+        roll();
+        store.close();
+        var noProducers = Files.readAllBytes(file(2, ".snapshot"));
+        delete(1, ".log");
+        delete(2, ".snapshot");
+        open();
+        append(0, transactional(0));
+        append(0, marker(false));
+        store.close();
+        Files.write(file(4, ".snapshot"), noProducers);
+        runAnotherProgram();
+
+        open();
+        repair(1);
+
+        assertEquals(List.of("2..3"), aborted());
+    }
+
+    @Test
+    void aHoleThatAnotherProgramHasMergedAwayHidesNoRecord() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            append(0, plain());
+            roll();
+        }
+        store.close();
+        delete(1, ".log");
+        open();
+        store.close();
+        Files.write(file(0, ".log"), Files.readAllBytes(file(2, ".log")), StandardOpenOption.APPEND);
+        delete(1, ".log");
+        delete(2, ".log");
+        runAnotherProgram();
+
+        open();
+
+        assertEquals(List.of(), damage());
+        assertEquals(2, StoredLogs.batches(log, 0, 10_000).size());
+    }
+
+    @Test
     void aLostLastSegmentIsNoIntactLog() throws IOException {
         appendPlain(0, 2);
-        Files.writeString(log.directory().bootMarker(), PAGE_CACHE + "\n");
-        store.abandon();
+        kill();
         delete(0, ".log");
 
         open();
@@ -294,6 +534,17 @@ class DamageAtStartTest {
 
     private static ByteBuffer plain() {
         return new RecordBatchBuilder().append(NOW, null, new byte[8]).build();
+    }
+
+    private static ByteBuffer marker(boolean commits) {
+        return new EndTransactionMarker(commits, 0).toBatch(1, (short) 0, NOW);
+    }
+
+    private static ByteBuffer idempotent(int sequence) {
+        return new RecordBatchBuilder()
+                .producer(1, (short) 0, sequence)
+                .append(NOW, null, new byte[8])
+                .build();
     }
 
     private static ByteBuffer transactional(int sequence) {
@@ -321,8 +572,23 @@ class DamageAtStartTest {
         log.skipTo(log.view().logEndOffset(), NOW);
     }
 
+    private void kill() throws IOException {
+        Files.writeString(log.directory().bootMarker(), PAGE_CACHE + "\n");
+        store.abandon();
+    }
+
+    /** Leaves the signs of a run of Apache Kafka or an earlier release. */
+    private void runAnotherProgram() throws IOException {
+        Files.delete(directory.resolve("topic-0").resolve(SegmentList.SEAL));
+        Files.writeString(directory.resolve(CleanShutdown.FILE), "{\"version\":0,\"brokerEpoch\":7}");
+    }
+
     private void open() {
-        var config = StoredLogs.builder(CONFIG, directory).pageCacheId(path -> Optional.of(PAGE_CACHE));
+        openIn(directory);
+    }
+
+    private void openIn(Path... directories) {
+        var config = StoredLogs.builder(CONFIG, directories).pageCacheId(path -> Optional.of(PAGE_CACHE));
         store = LogStore.open(config.build(), new RealDisk(), () -> NOW);
         log = StoredLogs.log(store, 0);
     }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.file.RealDisk;
+import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
@@ -105,6 +107,53 @@ class RepairSourcesTest {
 
         assertTrue(check.hasFound());
         assertEquals(List.of(), check.mark());
+    }
+
+    @Test
+    void anEpochBetweenTwoKnownOnesIsDamage() throws IOException {
+        for (int epoch : List.of(0, 0, 0, 3)) {
+            append(epoch, plain());
+        }
+        var bytes = Files.readAllBytes(log.view().active().log().path());
+        bytes[plain().remaining() + 15] = 2;
+        Files.write(log.view().active().log().path(), bytes);
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSegment(0);
+
+        assertTrue(check.hasFoundBetween(1, 2));
+    }
+
+    @Test
+    void aFileThatCannotBeReadIsDamageAndNoFailureOfItsDisk() throws IOException {
+        var disk = new SimulatedDisk();
+        store.abandon();
+        store = StoredLogs.open(disk, CONFIG, Path.of("/data"));
+        log = store.create(StoredLogs.partition(0), CONFIG);
+        append(0, plain());
+        disk.failWhen(
+                (operation, path) -> operation.equals("read") && path.toString().endsWith(".log"));
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSome(0, 1_000);
+        assertTrue(check.hasFoundBetween(0, 1));
+
+        disk.failWhen((operation, path) -> operation.equals("read"));
+        assertThrows(IOException.class, () -> check.checkSome(0, 1_000));
+        assertFalse(log.directory().isOnline());
+    }
+
+    @Test
+    void batchesBehindZerosAreFoundWithoutAnIndexEntry() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            append(0, plain());
+        }
+        var bytes = Files.readAllBytes(log.view().active().log().path());
+        Arrays.fill(bytes, 5, plain().remaining() + 20, (byte) 0);
+        Files.write(log.view().active().log().path(), bytes);
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSegment(0);
+
+        assertTrue(check.hasFoundBetween(1, 2));
+        assertFalse(check.hasFoundBetween(2, 4));
     }
 
     @Test

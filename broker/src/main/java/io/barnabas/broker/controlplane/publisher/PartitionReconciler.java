@@ -212,7 +212,8 @@ public final class PartitionReconciler {
                         partition.isReassigning(),
                         partition.removingReplicas().contains(leader),
                         partition.handoverRequested(),
-                        partition.addingReplicas()));
+                        partition.addingReplicas()))
+                .withElr(partition.elr());
     }
 
     /** The controller raises the leader epochs whenever the mode changes, so every partition comes here then. */

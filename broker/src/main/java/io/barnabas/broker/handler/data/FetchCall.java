@@ -184,7 +184,7 @@ final class FetchCall implements Waiters.Waiter, Runnable {
     private boolean isUrgent(List<FetchedPartition> fetched) {
         for (var one : fetched) {
             boolean movedStart = scope.usesSessionOfFollower() && one.target().hasOldLogStart(one);
-            if (one.failed() || one.diverges() || one.redirects() || movedStart) {
+            if ((one.failed() && !one.awaitsRepair()) || one.diverges() || one.redirects() || movedStart) {
                 return true;
             }
         }

@@ -20,6 +20,7 @@ import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.damage.DamagedRangeException;
 import io.barnabas.storage.epoch.EpochEndOffset;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
@@ -175,7 +176,14 @@ final class FetchReader {
             return failed(target, partition, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (CorruptRecordsException e) {
             LOG.debug("Offset {} of {} cannot be read", target.offset(), partition, e);
-            return failed(target, partition, PartitionReads.errorForDamage(partition));
+            var refused = failed(target, partition, PartitionReads.errorForDamage(partition));
+            return e instanceof DamagedRangeException && !fetcher.isFollower()
+                    ? new FetchedPartition(
+                            target,
+                            partition,
+                            refused.data(),
+                            end(partition.log().view(), fetcher.isolation()))
+                    : refused;
         } catch (RuntimeException | Error e) {
             LOG.error("Reading {} from offset {} failed", partition, target.offset(), e);
             return failed(target, partition, ErrorCode.UNKNOWN_SERVER_ERROR);

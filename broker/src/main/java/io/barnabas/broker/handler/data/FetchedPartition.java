@@ -11,7 +11,7 @@ import io.barnabas.storage.log.ReadIsolation;
  * The result of reading one partition.
  *
  * @param partition null if this broker does not have it
- * @param seenEndOffset the end of what the client could read at that time; -1 if the read failed, and less while the
+ * @param seenEndOffset the end of what the client could read at that time; -1 if the read failed, unless it {@link #awaitsRepair}, and less while the
  *     records are being downloaded. A field for that case would cost each partition of each fetch 8 bytes
  */
 record FetchedPartition(FetchTarget target, Partition partition, PartitionData data, long seenEndOffset) {
@@ -59,6 +59,11 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
 
     boolean failed() {
         return data.errorCode() != ErrorCode.NONE.code();
+    }
+
+    /** Whether the error can wait like an empty result. Java's consumer would repeat its request without a pause. */
+    boolean awaitsRepair() {
+        return seenEndOffset >= 0 && data.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code();
     }
 
     boolean diverges() {

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -266,7 +267,9 @@ public final class CommittedRecords {
                 }
                 // Lost batches may turn up again, from an old volume or from a response that was on its way.
                 if (isCredible
-                        || !losses.mayInclude(partition.id(), batch.nextOffset(), batch.partitionLeaderEpoch())) {
+                        || !(injured.has(nodeId, partition.id())
+                                || losses.mayInclude(
+                                        partition.id(), batch.nextOffset(), batch.partitionLeaderEpoch()))) {
                     compare(nodeId, partition, batch);
                 }
                 next = batch.nextOffset();
@@ -336,6 +339,11 @@ public final class CommittedRecords {
     /** The batches that are certainly committed, by their base offsets. */
     public NavigableMap<Long, Batch> of(TopicIdPartition partition) {
         return committed.computeIfAbsent(partition, id -> new TreeMap<>());
+    }
+
+    /** The node that has led in an epoch; empty if none was seen to. */
+    Optional<Integer> leaderIn(TopicIdPartition id, int leaderEpoch) {
+        return Optional.ofNullable(leaders.getOrDefault(id, Map.of()).get(leaderEpoch));
     }
 
     /** The highest that a replica has had. */

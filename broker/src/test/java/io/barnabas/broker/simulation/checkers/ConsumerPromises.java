@@ -48,7 +48,8 @@ public final class ConsumerPromises {
         var records = log.between(fetched.fromOffset(), fetched.nextOffset());
         for (var record : records) {
             if (record.state == LoggedRecord.State.MARKER && !fetched.markers().contains(record.offset)) {
-                history.check(log.rules().isCompacted(), "lacks the marker at " + record.offset);
+                history.check(
+                        log.rules().isCompacted() || mayBeLeftOut(record), "lacks the marker at " + record.offset);
                 noteMissed(view, record);
             }
         }
@@ -67,7 +68,7 @@ public final class ConsumerPromises {
         if (readsCommitted && state != LoggedRecord.State.VISIBLE) {
             return;
         }
-        if (!isShown && !log.mayBeCompacted(record)) {
+        if (!isShown && !log.mayBeCompacted(record) && !mayBeLeftOut(record)) {
             throw history.failure("lacks " + record + " in a response from " + view);
         }
         hasSeenCompaction |= !isShown;
@@ -96,6 +97,12 @@ public final class ConsumerPromises {
         return !losses.excuse("uncommitted markers", marker.isPresent())
                 ? LoggedRecord.State.OPEN
                 : marker.orElseThrow().committed() ? LoggedRecord.State.VISIBLE : LoggedRecord.State.ABORTED;
+    }
+
+    /** A repair does not bring back deleted records, and a lost checkpoint may lower the log start offset again. */
+    private boolean mayBeLeftOut(LoggedRecord record) {
+        return history.mayBeDeleted(record.offset)
+                && log.cluster().committed().injured().hasAny(log.id());
     }
 
     private static boolean isCurrent(ReplicaView view) {

@@ -60,6 +60,10 @@ public final class InjuredReplicas {
         return injured.containsKey(replica(nodeId, id));
     }
 
+    boolean hasAny(TopicIdPartition id) {
+        return injured.values().stream().anyMatch(injury -> injury.partition.equals(id));
+    }
+
     long untouchedFrom(int nodeId, TopicIdPartition id) {
         var injury = injured.get(replica(nodeId, id));
         return injury == null ? 0 : injury.endOffset;
@@ -122,22 +126,14 @@ public final class InjuredReplicas {
         // Another fault may have destroyed all copies since.
         long endOffset = Math.min(injuredEndOffset, committed.end(replica.id()));
         var view = replica.log().view();
-        if (view.logEndOffset() < endOffset || !beginsWhole(replica, disk, endOffset)) {
+        if (view.logEndOffset() < endOffset) {
             return false;
         }
         for (var segment : view.segments()) {
             var extent = view.extentAt(segment.baseOffset());
-            if (segment.baseOffset() < endOffset && segment != view.active()) {
+            if (segment.baseOffset() < endOffset) {
                 var bytes = ByteBuffer.wrap(disk.content(segment.log().path()).orElse(new byte[1]));
-                long end = bytes.limit() == extent.sizeBytes() ? endOfIntact(replica.id(), bytes.duplicate()) : -1;
-                if (end < 0 || !(replica.log().mayHaveGaps() || hasAll(replica, extent, bytes))) {
-                    return false;
-                }
-                int sizeBytes = 0;
-                for (var batch : new RecordBatches(bytes)) {
-                    sizeBytes += batch.sizeBytes();
-                }
-                if (sizeBytes != extent.sizeBytes()) {
+                if (bytes.limit() < extent.sizeBytes() || !isWhole(replica, extent, bytes, endOffset)) {
                     return false;
                 }
             }
@@ -145,30 +141,30 @@ public final class InjuredReplicas {
         return true;
     }
 
-    /** The active segment may end with batches that are not committed. */
-    private boolean beginsWhole(Partition replica, SimulatedDisk disk, long endOffset) {
-        var active = replica.log().view().active();
-        long next = active.baseOffset();
-        var bytes = ByteBuffer.wrap(disk.content(active.log().path()).orElse(new byte[0]));
+    /** The batches from {@code endOffset} on need not be committed. */
+    private boolean isWhole(Partition replica, Extent extent, ByteBuffer bytes, long endOffset) {
+        boolean mayHaveGaps = replica.log().mayHaveGaps();
+        long start =
+                Math.max(extent.segment().baseOffset(), replica.log().view().localStartOffset());
+        long next = extent.segment().baseOffset();
+        int sizeBytes = 0;
         try {
-            for (var batches = new RecordBatches(bytes).iterator(); next < endOffset && batches.hasNext(); ) {
-                var batch = batches.next();
-                if (batch.baseOffset() < next || !isCommitted(replica.id(), batch)) {
+            for (var batch : new RecordBatches(bytes)) {
+                if (next >= endOffset) {
+                    return true;
+                }
+                if (batch.baseOffset() < next
+                        || (batch.baseOffset() > Math.max(next, start) && !mayHaveGaps)
+                        || (batch.baseOffset() < endOffset ? !isCommitted(replica.id(), batch) : !batch.crcIsValid())) {
                     return false;
                 }
                 next = batch.nextOffset();
+                sizeBytes += batch.sizeBytes();
             }
         } catch (CorruptRecordsException e) {
             return false;
         }
-        return next >= endOffset;
-    }
-
-    private static boolean hasAll(Partition replica, Extent extent, ByteBuffer bytes) {
-        long next = Math.max(extent.segment().baseOffset(), replica.log().view().localStartOffset());
-        for (var batch : new RecordBatches(bytes.duplicate())) {
-            next = batch.baseOffset() <= next ? Math.max(next, batch.nextOffset()) : next;
-        }
-        return next >= extent.endOffset();
+        return sizeBytes == extent.sizeBytes()
+                && (mayHaveGaps || Math.max(next, start) >= Math.min(endOffset, extent.endOffset()));
     }
 }

@@ -116,7 +116,8 @@ public final class PartitionHistory {
                 boolean isUnseen = offset >= 0
                         && log.at(offset) == null
                         && ((offset < log.end() && mayHaveLost)
-                                || offset < log.cluster().committed().highWatermark(log.id()));
+                                || offset < log.cluster().committed().highWatermark(log.id())
+                                || isRemoved(leader));
                 if (isUnseen) {
                     acknowledged(value, offset);
                 } else if (!isThere) {
@@ -135,6 +136,16 @@ public final class PartitionHistory {
                 && isOnce(value)
                 && !mayBeRemoved(offset)
                 && !log.cluster().losses().touchSince(log.id()::equals, sent.get(value).sentMs);
+    }
+
+    /** A leader may commit records in the same event in which a reassignment deletes its log. */
+    private boolean isRemoved(ReplicaView leader) {
+        var cluster = log.cluster();
+        return cluster.committed()
+                .leaderIn(log.id(), leader.leaderEpoch())
+                .map(nodeId -> cluster.machine(nodeId).node())
+                .filter(node -> node.isServing() && node.partition(log.id().topicPartition()) == null)
+                .isPresent();
     }
 
     private boolean isInDoubt(ReplicaView leader, long offset) {

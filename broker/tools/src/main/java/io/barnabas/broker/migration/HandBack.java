@@ -108,6 +108,11 @@ public final class HandBack implements Closeable {
                     + " Start Barnabas, and end the migration with `barnabas mirror finish`, which looks for them.");
         }
         found.addAll(new TieringObstacles(image, node).all());
+        var damaged = node.partitionsWithHoles();
+        if (!damaged.isEmpty()) {
+            found.add("These logs lack records, which Apache Kafka would skip in silence: " + damaged
+                    + ". Start Barnabas, and see `barnabas damage list`.");
+        }
         var unclean = node.notStoppedCleanly();
         if (!unclean.isEmpty()) {
             found.add("The last run of Barnabas did not end cleanly in "

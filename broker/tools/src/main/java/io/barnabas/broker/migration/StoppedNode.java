@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
@@ -15,7 +16,9 @@ import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.checkpoint.CleanShutdown;
+import io.barnabas.storage.checkpoint.DamagedFileException;
 import io.barnabas.storage.checkpoint.MetaProperties;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.LogDirectories;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.file.Disk;
@@ -118,6 +121,21 @@ final class StoppedNode implements Closeable {
                 .filter(folder -> folder.partition().topic().equals(TransactionCoordinator.TOPIC))
                 .map(Folder::path)
                 .toList());
+    }
+
+    /** The partitions whose known damage is not repaired or given up. */
+    SortedSet<String> partitionsWithHoles() throws IOException {
+        var found = new TreeSet<String>();
+        for (var folder : partitions()) {
+            try {
+                if (SegmentList.read(new RealDisk(), folder.path()).damage().hidesRecords()) {
+                    found.add(folder.partition().toString());
+                }
+            } catch (DamagedFileException e) {
+                // Most logs have no list, and a start would not believe a damaged one either.
+            }
+        }
+        return found;
     }
 
     @Override

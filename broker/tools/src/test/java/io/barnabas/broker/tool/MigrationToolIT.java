@@ -33,11 +33,16 @@ import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.metadata.image.MirroredTopic;
+import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.schema.SchemaTopic;
+import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.SegmentList;
+import io.barnabas.storage.file.RealDisk;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -191,6 +196,17 @@ class MigrationToolIT {
             }
         }
         assertEquals(0, run("hand-back", file, "--yes").code());
+    }
+
+    @Test
+    void aLogWithAHoleIsNotHandedBack() throws Exception {
+        makeTopic();
+        var folder = Files.createDirectories(
+                BrokerConfig.load(file, Map.of()).logDirs().get(0).resolve(TOPIC + "-0"));
+        var hole = new DamagedRange(0, 0, 1, DamagedRange.NO_POSITION, DamageCause.MISSING_FILE);
+        new SegmentList(List.of(), LogDamage.NONE.with(List.of(hole))).write(new RealDisk(), folder);
+
+        assertRefused(run("hand-back", file, "--yes"), "[" + TOPIC + "-0]", "barnabas damage list");
     }
 
     @Test

@@ -299,7 +299,8 @@ public final class PartitionReader implements RecordSource {
 
     private static void requireTemporary(TopicPartition partition, ErrorCode error) {
         if (!ErrorCategories.isTemporary(error)) {
-            throw new ApiException(error, "Partition " + partition + " cannot be read: " + error.message());
+            var advice = error == ErrorCode.CORRUPT_MESSAGE ? " `barnabas damage list` shows the damage." : "";
+            throw new ApiException(error, "Partition " + partition + " cannot be read: " + error.message() + advice);
         }
     }
 }

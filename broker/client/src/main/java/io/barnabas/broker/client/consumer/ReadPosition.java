@@ -145,7 +145,8 @@ final class ReadPosition {
         } catch (CorruptRecordsException e) {
             throw new ApiException(
                     ErrorCode.CORRUPT_MESSAGE,
-                    "Partition " + partition + " cannot be read at offset " + offset + ": " + e.getMessage());
+                    "Partition " + partition + " cannot be read at offset " + offset + ": " + e.getMessage()
+                            + " `barnabas damage check` finds and repairs damage.");
         }
     }
 

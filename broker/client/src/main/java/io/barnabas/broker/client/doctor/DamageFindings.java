@@ -40,7 +40,7 @@ record DamageFindings(HealthCheck.HealthFacts facts) {
                 "No replica has some records of %s, so consumers stop before them.",
                 damage,
                 Remedy.on(
-                        "Give these records up, so that consumers go on without them. A backup may still have them.",
+                        "Give these records up, so that clients go on without them. A backup may still have them.",
                         "damage give-up",
                         List.of(topic)));
     }

@@ -41,15 +41,15 @@ public record RequiredVoters(List<Integer> voters, List<Integer> refusing) {
             sentences.add((voters.size() == 1 ? "The only voter is " : "The voters are ") + Phrases.ids(voters) + ".");
         }
         for (int voter : refusing) {
-            sentences.add("Controller " + voter + " does not vote: it started without metadata, and has not caught up"
-                    + " with an active controller yet.");
+            sentences.add("Controller " + voter + " does not vote: its metadata was missing or damaged, and it has not"
+                    + " caught up with an active controller yet.");
         }
         if (!hasController && !refusing.isEmpty()) {
             sentences.add(
                     2 * refusing.size() < voters.size()
                             ? "Start the other voters."
-                            : "Start all voters. If none becomes active, see \"Most controllers are lost\" in"
-                                    + " docs/guides/recover.md.");
+                            : "Start all voters. If they run and none becomes active, empty no disk, and go on with step 3"
+                                    + " of \"Most controllers are lost\" in docs/guides/recover.md.");
         }
         return sentences;
     }

@@ -197,7 +197,7 @@ final class ConsumeCommand {
                         .allMatch(partition ->
                                 reader.silenceMs(partition) > call.client().retryMs())) {
             var reason = unread.stream().anyMatch(reader::storageFails)
-                    ? "a disk or the object store fails."
+                    ? "a disk or the object store fails, or a log is damaged. See `barnabas doctor`."
                     : "no leader answers.";
             throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, unread + " could not be read to the end: " + reason);
         }

@@ -194,7 +194,7 @@ final class DamageCommands {
                 .err()
                 .println(
                         "Consumers will skip what no replica has of these offsets. If it had tombstones or the ends of"
-                                + " transactions, deleted keys may return, and a transaction may end as its producer's next one does.");
+                                + " transactions, deleted keys may return, and a transaction may become visible although it was aborted, or be hidden although it was committed.");
         if (Confirmation.isGiven(call)) {
             lost.forEach(each -> new DamageAdmin(call.client()).giveUp(each, topicId));
             var after = list(call, brokers);
