@@ -20,6 +20,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.barnabas.harness.SeedRange;
+import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -298,7 +299,7 @@ class StartupRepairTest {
                     .getMessage();
             assertEquals(before, content(directory));
             var command = message.split("`", -1)[1];
-            assertEquals(0, new ProcessBuilder("sh", "-c", command).start().waitFor(), command);
+            TestProcesses.succeed("sh", "-c", command);
             try (var voter = new Voter(directory)) {
                 assertTrue(voter.self.isRepairing());
             }
@@ -317,7 +318,7 @@ class StartupRepairTest {
         var command = assertThrows(IOException.class, () -> new Voter(whole))
                 .getMessage()
                 .split("`", -1)[1];
-        assertEquals(0, new ProcessBuilder("sh", "-c", command).start().waitFor(), command);
+        TestProcesses.succeed("sh", "-c", command);
 
         try (var voter = new Voter(whole)) {
             assertTrue(voter.self.isRepairing());
