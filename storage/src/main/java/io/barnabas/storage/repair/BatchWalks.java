@@ -98,8 +98,8 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
     }
 
     /**
-     * Whether the log's leader epochs fit a batch of another replica. A log that was copied after a compaction may have learned too late of
-     * the next epoch, and the batches of another cluster may have none.
+     * Whether a batch from another replica may have this leader epoch. This log may have missed an epoch whose batches were
+     * compacted away or damaged, so any epoch up to its next known one is allowed. Mirrored batches may have none.
      */
     boolean allows(int epoch, long offset) {
         int known = log.epochAt(offset).orElse(-1);

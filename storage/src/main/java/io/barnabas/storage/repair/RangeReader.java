@@ -49,7 +49,7 @@ public record RangeReader(BatchWalks walks) {
         if (decided < stableOffset && piece.fromOffset() == fromOffset) {
             piece = beforeUndecided(piece, decided);
             if (piece.endOffset() <= fromOffset) {
-                // A log that ends in the hole may never get the marker, because it would have to fetch across that.
+                // This follower may never get the marker, because its next fetch asks for the damaged offsets.
                 if (view.logEndOffset() < endOffset) {
                     return RangePiece.noneBefore(Long.MAX_VALUE);
                 }
