@@ -36,7 +36,7 @@ class OperationsLogIT {
     @TempDir
     Path logDir;
 
-    /** "start -daemon" answers as soon as it has read the second line. */
+    /** "start -daemon" answers as soon as it has read "Kafka Server started". */
     @Test
     void theAddressIsLoggedBeforeTheLineThatScriptsWaitFor() throws Exception {
         try (var log = CapturedLog.of("io.barnabas")) {

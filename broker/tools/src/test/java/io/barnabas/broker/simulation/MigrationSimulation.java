@@ -131,7 +131,7 @@ class MigrationSimulation {
         return run(seed, /* isOrderly= */ seed % 4 == 3);
     }
 
-    /** For a seed that is kept for its faults, which an orderly run would leave out. */
+    /** Always has interruptions and ACL changes, which every fourth seed would otherwise go without. */
     private static void runWithFaults(long seed) {
         run(seed, /* isOrderly= */ false);
     }
