@@ -38,6 +38,9 @@ public final class RetentionNotes {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionNotes.class);
     private static final long RENEWAL_MS = TimeUnit.DAYS.toMillis(1);
+    /** The note of a new broker may be in the store this long before its registration is in this broker's metadata. */
+    private static final long REGISTRATION_MS = TimeUnit.MINUTES.toMillis(1);
+
     private static final int MAX_NOTES = 100_000;
     private static final byte[] TEXT =
             "The name of this object says how long a broker wants backups and uploads kept.\n"
@@ -101,10 +104,12 @@ public final class RetentionNotes {
             adopt(notes);
             return Optional.empty();
         }
-        delete(
-                notes,
-                note -> hasLapsed(note) || registered.stream().noneMatch(broker -> broker.id() == note.brokerId()));
+        delete(notes, note -> hasLapsed(note) || isOfRemovedBroker(note, registered));
         return Optional.of(adopt(notes));
+    }
+
+    private boolean isOfRemovedBroker(RetentionNote note, List<BrokerImage> registered) {
+        return ageMs(note) >= REGISTRATION_MS && registered.stream().noneMatch(broker -> broker.id() == note.brokerId());
     }
 
     /** Whether a running broker had no current note when the notes were last read. */

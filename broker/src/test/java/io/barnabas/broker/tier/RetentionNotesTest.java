@@ -107,6 +107,16 @@ class RetentionNotesTest {
     }
 
     @Test
+    void aNewBrokerKeepsItsNoteWhileItsRegistrationIsOnTheWay() throws IOException {
+        start(2, Map.of(WEEKS, "1"));
+        var first = start(1, Map.of(WEEKS, "1"));
+        start(3, Map.of(WEEKS, "4"));
+        assertEquals(Optional.of(4L), weeks(first));
+        register(3, 1, false);
+        assertEquals(Optional.of(4L), weeks(first));
+    }
+
+    @Test
     void aRunningBrokerKeepsItsSayWithOneObject() throws IOException {
         var second = start(2, Map.of(WEEKS, "4"));
         var first = start(1, Map.of(WEEKS, "1"));
