@@ -109,7 +109,8 @@ public final class RetentionNotes {
     }
 
     private boolean isOfRemovedBroker(RetentionNote note, List<BrokerImage> registered) {
-        return ageMs(note) >= REGISTRATION_MS && registered.stream().noneMatch(broker -> broker.id() == note.brokerId());
+        return ageMs(note) >= REGISTRATION_MS
+                && registered.stream().noneMatch(broker -> broker.id() == note.brokerId());
     }
 
     /** Whether a running broker had no current note when the notes were last read. */
