@@ -57,7 +57,13 @@ public final class RequestWork {
     private boolean onlyRecalls;
 
     /** Starts with the first stored schema, so that neither a queue nor the loading of libraries counts. */
-    private CheckBudget budget;
+    private CheckBudget searchBudget;
+
+    /**
+     * Starts when the first two schemas are parsed. A check that runs out of time finds a schema incompatible, and a
+     * slow search or parser must not cause that.
+     */
+    private CheckBudget checkBudget;
 
     public RequestWork(ParsedSchemaCache cache, SchemaHeap heap, LongSupplier cpuClock) {
         this.cache = cache;
@@ -74,7 +80,8 @@ public final class RequestWork {
     /** Begins the first decision of a write, and returns the permissions to use in it. */
     public RegistryPermissions prepare(RegistryPermissions actual) {
         onlyRecalls = false;
-        budget = null;
+        searchBudget = null;
+        checkBudget = null;
         granted.clear();
         return new RememberedPermissions(actual);
     }
@@ -106,32 +113,37 @@ public final class RequestWork {
 
     UUID digest(ResolvedSchema stored, TextForm form) {
         return remember(List.of("digest", stored.key(), form), () -> {
-            requireTime();
+            requireTime(searchBudget);
+            searchBudget = started(searchBudget);
             return cache.digest(stored, form, admission(stored));
         });
     }
 
     List<SchemaIncompatibility> checkReads(ResolvedSchema reader, ResolvedSchema writer, CompatibilityPolicy policy) {
         return remember(List.of("reads", reader.key(), writer.key(), policy), () -> {
-            requireTime();
-            var problems = cache.parsed(reader, admission(reader))
-                    .checkReads(cache.parsed(writer, admission(writer)), policy, budget);
-            requireHeapForChecks();
+            requireTime(checkBudget);
+            var parsedReader = cache.parsed(reader, admission(reader));
+            var parsedWriter = cache.parsed(writer, admission(writer));
+            checkBudget = started(checkBudget);
+            var problems = parsedReader.checkReads(parsedWriter, policy, checkBudget);
+            requireHeapForChecks(checkBudget);
             return problems;
         });
     }
 
-    private void requireTime() {
-        if (budget == null) {
-            budget = new CheckBudget(cpuClock, heap.bytesOfRequest(isLarge));
-        } else if (budget.isSpent()) {
-            requireHeapForChecks();
+    private CheckBudget started(CheckBudget budget) {
+        return budget == null ? new CheckBudget(cpuClock, heap.bytesOfRequest(isLarge)) : budget;
+    }
+
+    private void requireTime(CheckBudget budget) {
+        if (budget != null && budget.isSpent()) {
+            requireHeapForChecks(budget);
             throw RegistryError.TIMEOUT.exception(
                     "The time for comparing the schema with the stored versions has run out.");
         }
     }
 
-    private void requireHeapForChecks() {
+    private void requireHeapForChecks(CheckBudget budget) {
         if (budget.lacksHeap()) {
             throw lackOfHeap("The comparison needs more");
         }

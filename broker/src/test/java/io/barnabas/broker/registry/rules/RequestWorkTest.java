@@ -1,17 +1,76 @@
 package io.barnabas.broker.registry.rules;
 
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.registry.state.RegistryError;
+import io.barnabas.broker.registry.state.RegistryException;
+import io.barnabas.broker.schema.CompatibilityPolicy;
+import io.barnabas.broker.schema.SchemaIncompatibility;
 import io.barnabas.broker.schema.SchemaSource;
 import io.barnabas.broker.schema.SchemaType;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class RequestWorkTest {
+    private long cpuNanos;
+    private long secondsPerParse;
+
+    /** The heap is asked for its size before each parse, so that stands for the time of parsing. */
+    private final RequestWork slowWork = new RequestWork(
+            new ParsedSchemaCache(0),
+            new SchemaHeap(() -> {
+                cpuNanos += TimeUnit.SECONDS.toNanos(secondsPerParse);
+                return 8L << 30;
+            }),
+            () -> cpuNanos);
+
+    private static ResolvedSchema version(int number) {
+        return new ResolvedSchema(new UUID(0, number), new SchemaSource(SchemaType.JSON, "{}", Map.of()));
+    }
+
+    private List<SchemaIncompatibility> checkReads(int writer) {
+        return slowWork.checkReads(version(0), version(writer), CompatibilityPolicy.STRICT);
+    }
+
+    @Test
+    void aSlowSearchLeavesTheChecksTheirTime() {
+        slowWork.digest(version(1), TextForm.CANONICAL);
+        cpuNanos += TimeUnit.SECONDS.toNanos(6);
+        assertEquals(List.of(), checkReads(1));
+    }
+
+    @Test
+    void slowParsingAloneMakesNoSchemaIncompatible() {
+        secondsPerParse = 3;
+        assertEquals(List.of(), checkReads(1));
+    }
+
+    @Test
+    void theChecksOfARequestShareTheirTime() {
+        checkReads(1);
+        cpuNanos += TimeUnit.SECONDS.toNanos(6);
+        assertEquals(
+                RegistryError.TIMEOUT,
+                assertThrows(RegistryException.class, () -> checkReads(2)).error());
+    }
+
+    @Test
+    void aSearchEndsToo() {
+        slowWork.digest(version(1), TextForm.CANONICAL);
+        cpuNanos += TimeUnit.SECONDS.toNanos(6);
+        assertEquals(
+                RegistryError.TIMEOUT,
+                assertThrows(RegistryException.class, () -> slowWork.digest(version(2), TextForm.CANONICAL))
+                        .error());
+    }
+
     @Test
     void aRequestThatWaitsForTheLargeHeapHoldsNoPrintedTexts() {
         var work = new RequestWork(new ParsedSchemaCache(0), new SchemaHeap(() -> 64 << 20), () -> 0);

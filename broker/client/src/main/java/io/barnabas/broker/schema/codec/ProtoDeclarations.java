@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.MessageOptions;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
@@ -57,6 +58,10 @@ final class ProtoDeclarations {
 
     /** Counts the parts of a descriptor at all levels, which is a measure of the heap that linking it takes. */
     static int countParts(Message declaration) {
+        if (declaration instanceof FieldDescriptorProto) {
+            // Most parts are fields. They have no lists, and looking for some takes reflection.
+            return 1;
+        }
         int count = declaration instanceof DescriptorProto ? PARTS_OF_A_MESSAGE : 1;
         for (var value : declaration.getAllFields().values()) {
             if (value instanceof List<?> list) {
