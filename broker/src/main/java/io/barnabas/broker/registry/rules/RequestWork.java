@@ -59,11 +59,13 @@ public final class RequestWork {
     /** Starts with the first stored schema, so that neither a queue nor the loading of libraries counts. */
     private CheckBudget searchBudget;
 
-    /**
-     * Starts when the first two schemas are parsed. A check that runs out of time finds a schema incompatible, and a
-     * slow search or parser must not cause that.
-     */
+    /** Starts once the first pair of schemas is parsed. When it is spent, no further pair is parsed or checked. */
+    private CheckBudget pairsBudget;
+
+    /** Does not count parsing, because a check that runs out of time reports the schema as incompatible. */
     private CheckBudget checkBudget;
+
+    private long parsingNanos;
 
     public RequestWork(ParsedSchemaCache cache, SchemaHeap heap, LongSupplier cpuClock) {
         this.cache = cache;
@@ -81,6 +83,7 @@ public final class RequestWork {
     public RegistryPermissions prepare(RegistryPermissions actual) {
         onlyRecalls = false;
         searchBudget = null;
+        pairsBudget = null;
         checkBudget = null;
         granted.clear();
         return new RememberedPermissions(actual);
@@ -114,7 +117,7 @@ public final class RequestWork {
     UUID digest(ResolvedSchema stored, TextForm form) {
         return remember(List.of("digest", stored.key(), form), () -> {
             requireTime(searchBudget);
-            searchBudget = started(searchBudget);
+            searchBudget = started(searchBudget, cpuClock);
             return cache.digest(stored, form, admission(stored));
         });
     }
@@ -122,17 +125,21 @@ public final class RequestWork {
     List<SchemaIncompatibility> checkReads(ResolvedSchema reader, ResolvedSchema writer, CompatibilityPolicy policy) {
         return remember(List.of("reads", reader.key(), writer.key(), policy), () -> {
             requireTime(checkBudget);
+            requireTime(pairsBudget);
+            long parsingStart = cpuClock.getAsLong();
             var parsedReader = cache.parsed(reader, admission(reader));
             var parsedWriter = cache.parsed(writer, admission(writer));
-            checkBudget = started(checkBudget);
+            parsingNanos += cpuClock.getAsLong() - parsingStart;
+            pairsBudget = started(pairsBudget, cpuClock);
+            checkBudget = started(checkBudget, () -> cpuClock.getAsLong() - parsingNanos);
             var problems = parsedReader.checkReads(parsedWriter, policy, checkBudget);
             requireHeapForChecks(checkBudget);
             return problems;
         });
     }
 
-    private CheckBudget started(CheckBudget budget) {
-        return budget == null ? new CheckBudget(cpuClock, heap.bytesOfRequest(isLarge)) : budget;
+    private CheckBudget started(CheckBudget budget, LongSupplier clock) {
+        return budget == null ? new CheckBudget(clock, heap.bytesOfRequest(isLarge)) : budget;
     }
 
     private void requireTime(CheckBudget budget) {

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.registry.state.RegistryError;
 import io.barnabas.broker.registry.state.RegistryException;
@@ -22,7 +24,7 @@ class RequestWorkTest {
     private long cpuNanos;
     private long secondsPerParse;
 
-    /** The heap is asked for its size before each parse, so that stands for the time of parsing. */
+    /** Simulates slow parsing: each parse asks for the size of the heap, and that call advances the CPU clock. */
     private final RequestWork slowWork = new RequestWork(
             new ParsedSchemaCache(0),
             new SchemaHeap(() -> {
@@ -31,8 +33,12 @@ class RequestWorkTest {
             }),
             () -> cpuNanos);
 
+    /** The titles differ, because equal schemas need no check. With many properties, each check reads the clock. */
     private static ResolvedSchema version(int number) {
-        return new ResolvedSchema(new UUID(0, number), new SchemaSource(SchemaType.JSON, "{}", Map.of()));
+        var text = IntStream.range(0, 300)
+                .mapToObj(index -> "\"p" + index + "\":{\"type\":\"string\"}")
+                .collect(Collectors.joining(",", "{\"title\":\"v" + number + "\",\"properties\":{", "}}"));
+        return new ResolvedSchema(new UUID(0, number), new SchemaSource(SchemaType.JSON, text, Map.of()));
     }
 
     private List<SchemaIncompatibility> checkReads(int writer) {
@@ -50,6 +56,16 @@ class RequestWorkTest {
     void slowParsingAloneMakesNoSchemaIncompatible() {
         secondsPerParse = 3;
         assertEquals(List.of(), checkReads(1));
+    }
+
+    @Test
+    void slowParsingOfALaterVersionMakesNoSchemaIncompatible() {
+        checkReads(1);
+        secondsPerParse = 3;
+        assertEquals(List.of(), checkReads(2));
+        assertEquals(
+                RegistryError.TIMEOUT,
+                assertThrows(RegistryException.class, () -> checkReads(3)).error());
     }
 
     @Test
