@@ -38,7 +38,7 @@ public final class RetentionNotes {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionNotes.class);
     private static final long RENEWAL_MS = TimeUnit.DAYS.toMillis(1);
-    /** The note of a new broker may be in the store this long before its registration is in this broker's metadata. */
+    /** A new broker may write its note before this broker learns of it. So a note younger than this is kept. */
     private static final long REGISTRATION_MS = TimeUnit.MINUTES.toMillis(1);
 
     private static final int MAX_NOTES = 100_000;

@@ -131,7 +131,7 @@ class MigrationSimulation {
         return run(seed, /* isOrderly= */ seed % 4 == 3);
     }
 
-    /** Always has interruptions and ACL changes, which every fourth seed would otherwise go without. */
+    /** Runs the seed with interruptions and ACL changes. {@link #run(long)} leaves them out for every fourth seed. */
     private static void runWithFaults(long seed) {
         run(seed, /* isOrderly= */ false);
     }
