@@ -253,6 +253,13 @@ class ProtobufTextsTest {
         refused("set of descriptors", () -> parse(resource("edition.base64").replace("\n", "")));
     }
 
+    @Test
+    void aDescriptorWithOnlyItsNameIsNoSetOfDescriptors() {
+        var empty = FileDescriptorProto.newBuilder().setName("orders/empty.proto");
+        assertStable(parse(empty.build()));
+        assertStable(parse("syntax = 'proto2';"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             message M { Other a=1; }                      | M.a needs the type Other

@@ -131,14 +131,15 @@ final class ProtoFiles {
             return List.of();
         }
         byte[] bytes;
-        Set<Integer> fields;
+        Map<Integer, UnknownFieldSet.Field> fields;
         try {
             bytes = Base64.getDecoder().decode(text.strip());
-            fields = UnknownFieldSet.parseFrom(bytes).asMap().keySet();
+            fields = UnknownFieldSet.parseFrom(bytes).asMap();
         } catch (IllegalArgumentException | IOException e) {
             throw new IOException("it is neither .proto text nor a descriptor in Base64", e);
         }
-        if (!fields.equals(Set.of(FileDescriptorSet.FILE_FIELD_NUMBER))) {
+        if (!fields.keySet().equals(Set.of(FileDescriptorSet.FILE_FIELD_NUMBER))
+                || isFileName(fields.get(FileDescriptorSet.FILE_FIELD_NUMBER))) {
             return List.of();
         }
         var set = FileDescriptorSet.parseFrom(bytes).getFileList();
@@ -146,6 +147,12 @@ final class ProtoFiles {
             throw new SchemaException("A schema may import " + SchemaSource.MAX_REFERENCES + " files.");
         }
         return set;
+    }
+
+    /** A serialized file has control characters, such as the tag of each name in it. */
+    private static boolean isFileName(UnknownFieldSet.Field field) {
+        var values = field.getLengthDelimitedList();
+        return values.size() == 1 && values.get(0).toStringUtf8().chars().noneMatch(Character::isISOControl);
     }
 
     private static FileDescriptorProto.Builder read(String text) throws IOException {
