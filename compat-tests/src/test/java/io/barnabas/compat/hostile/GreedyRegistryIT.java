@@ -32,13 +32,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class GreedyRegistryIT {
     private static final String SUBJECT = "/subjects/" + GreedyNode.PREFIX;
     private static final int CONNECTIONS = 200;
-    private static final String LARGE = schema("{'type':'int','note':'" + "x".repeat(900_000) + "'}");
+    private static final String LARGE = withNote(900_000);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private GreedyNode node;
     private int port;
     private int subjectsOfOther;
+    private int hoarded;
 
     @Test
     void aSmallNodeOutlivesAGreedyUser(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path home) throws Exception {
@@ -66,17 +67,27 @@ class GreedyRegistryIT {
             }
             assertServesOther("checks of clients that have left");
 
-            HttpResponse<String> response;
-            int hoarded = 0;
-            do {
-                response = register(GreedyNode.GREEDY, "hoard-" + hoarded++, LARGE);
-            } while (response.statusCode() == 200);
-            assertTrue(response.body().contains("no memory"), response.body());
+            // Stored schemas shrink the heap for parsing, so only smaller ones can fill the rest of the registry.
+            hoardUntilRefused(LARGE, "Give it a larger heap");
+            assertServesOther("a schema that cannot be parsed any more");
+            hoardUntilRefused(withNote(100_000), "no memory for further schemas");
             crowd("lists of a full registry", i -> call("GET", "/schemas?limit=1", ""));
             crowd("checks in a full registry", i -> check);
             node.restart();
             assertServesOther("a restart");
         }
+    }
+
+    private void hoardUntilRefused(String schema, String reason) throws Exception {
+        HttpResponse<String> response;
+        do {
+            response = register(GreedyNode.GREEDY, "hoard-" + hoarded++, schema);
+        } while (response.statusCode() == 200);
+        assertTrue(response.body().contains(reason), response.body());
+    }
+
+    private static String withNote(int length) {
+        return schema("{'type':'int','note':'" + "x".repeat(length) + "'}");
     }
 
     private static String schema(String text) {
