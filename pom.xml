@@ -6,7 +6,7 @@
 
   <groupId>io.barnabas</groupId>
   <artifactId>barnabas</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Barnabas</name>
   <description>A Kafka-wire-compatible drop-in broker</description>
