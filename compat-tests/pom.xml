@@ -26,7 +26,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- FreePorts -->
+      <!-- Wait and the S3 servers -->
       <groupId>io.barnabas</groupId>
       <artifactId>storage</artifactId>
       <version>${project.version}</version>

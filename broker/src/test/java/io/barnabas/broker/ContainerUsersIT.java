@@ -10,7 +10,7 @@ import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.ContainerUsers;
 import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.testing.ZooKeeperFiles;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

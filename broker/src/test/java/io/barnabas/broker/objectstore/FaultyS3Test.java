@@ -25,11 +25,11 @@ import javax.net.ssl.SSLContext;
 
 import com.sun.management.ThreadMXBean;
 import io.barnabas.broker.testing.TestAuthority;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.FileSource;
 import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.remote.ObjectStore.StoredObject;
-import io.barnabas.storage.testing.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

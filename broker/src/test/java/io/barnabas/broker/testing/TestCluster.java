@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
-import io.barnabas.storage.testing.FreePorts;
 
 /** Three nodes in this JVM, with the ids 1 to 3 in the racks rack-1 to rack-3. Each is broker and controller. */
 public final class TestCluster implements AutoCloseable {

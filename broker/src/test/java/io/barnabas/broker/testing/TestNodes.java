@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
-import io.barnabas.storage.testing.FreePorts;
 import io.barnabas.storage.testing.Wait;
 
 /** Nodes of one cluster in this JVM, each of which a test starts with a configuration of its own. Ids begin at 1. */

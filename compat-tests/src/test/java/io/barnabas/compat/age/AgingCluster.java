@@ -19,7 +19,7 @@ import io.barnabas.compat.cluster.Extras;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.releases.Build;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -13,7 +13,7 @@ import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /** The certificate of both brokers, and the client's side of TLS. Both brokers have their default settings. */
 final class BenchTls {

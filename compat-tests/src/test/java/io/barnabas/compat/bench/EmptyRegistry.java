@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 import io.barnabas.compat.cluster.Product;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /** Measures what a schema registry adds to a new broker, once it has answered that it has no subjects. */
 record EmptyRegistry(Path home, int rounds) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.barnabas.compat.cluster.Product;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /** Measures the schema registry with many schemas, against a broker of this build with few, and with many clients. */
 record ManySchemas(Path home, int rounds, double scale) {

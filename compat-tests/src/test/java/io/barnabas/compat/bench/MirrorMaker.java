@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.compat.programs.ChildProcess;
 import io.barnabas.compat.transactions.ConnectProgram;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /**
  * MirrorMaker 2, tuned for throughput. It runs as a connector in a worker of Kafka Connect, because there a warm JVM

@@ -14,7 +14,7 @@ import javax.management.remote.JMXServiceURL;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -25,8 +25,8 @@ import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 
 /**
  * A broker in a JVM of its own. Its data folder survives {@link #kill()} and {@link #stop()}. This class runs Apache Kafka and Barnabas with the same {@code server.properties};

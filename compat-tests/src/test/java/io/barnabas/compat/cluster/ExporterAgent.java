@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /** The Prometheus JMX exporter in the JVM of one broker, with rules that were written for Kafka. */
 public final class ExporterAgent {

@@ -19,7 +19,7 @@ import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.differential.Session;
 import io.barnabas.compat.releases.Build;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;

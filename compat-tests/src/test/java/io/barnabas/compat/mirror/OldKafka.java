@@ -17,7 +17,7 @@ import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.cluster.FolderLock;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.ChildProcess;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 import static org.junit.jupiter.api.Assertions.fail;
 

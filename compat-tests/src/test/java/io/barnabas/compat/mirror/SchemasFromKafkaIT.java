@@ -19,7 +19,7 @@ import io.barnabas.compat.releases.Build;
 import io.barnabas.compat.schemas.ClientDriver;
 import io.barnabas.compat.schemas.OrderSchemas;
 import io.barnabas.compat.schemas.StockClient;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

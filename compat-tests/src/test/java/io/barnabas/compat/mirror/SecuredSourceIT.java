@@ -17,7 +17,7 @@ import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.cluster.Extras;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;

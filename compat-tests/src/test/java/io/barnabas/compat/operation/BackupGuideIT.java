@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.compat.mirror.Guide;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.S3Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -21,7 +21,7 @@ import javax.management.remote.JMXServiceURL;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 /**
  * Kafka's MBeans on the nodes of a cluster. A key is an object name, with its tags in their order, a blank and an attribute.

@@ -15,7 +15,7 @@ import io.barnabas.compat.programs.KafkaJs;
 import io.barnabas.compat.releases.Build;
 import io.barnabas.compat.schemas.StockClient;
 import io.barnabas.compat.transactions.ConnectProgram;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

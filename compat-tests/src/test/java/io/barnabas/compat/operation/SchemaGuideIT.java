@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.mirror.Guide;
 import io.barnabas.compat.releases.Build;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

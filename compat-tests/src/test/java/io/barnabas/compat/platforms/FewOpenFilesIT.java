@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.compat.releases.Build;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;

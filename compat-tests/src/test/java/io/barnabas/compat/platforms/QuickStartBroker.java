@@ -9,8 +9,8 @@ import java.util.Map;
 
 import io.barnabas.compat.mirror.Side;
 import io.barnabas.compat.releases.Build;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

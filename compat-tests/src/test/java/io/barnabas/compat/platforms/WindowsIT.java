@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 
 import io.barnabas.compat.mirror.Side;
 import io.barnabas.compat.releases.Build;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

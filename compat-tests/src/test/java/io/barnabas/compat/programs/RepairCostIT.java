@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.compat.faults.Traffic;
 import io.barnabas.compat.releases.Build;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;

@@ -25,7 +25,7 @@ import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.mirror.Side;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;

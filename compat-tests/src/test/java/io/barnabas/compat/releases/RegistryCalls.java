@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.mirror.Side;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

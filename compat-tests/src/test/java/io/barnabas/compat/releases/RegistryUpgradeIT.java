@@ -14,7 +14,7 @@ import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;

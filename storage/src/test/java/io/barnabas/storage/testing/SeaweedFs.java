@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.harness.FreePorts;
+
 /** The server for S3 that CI has. */
 public final class SeaweedFs extends S3Server {
     /** A user who may read and list, with the same secret key. */

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.harness.AcceptLoop;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -22,7 +23,6 @@ import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
-import io.barnabas.storage.testing.FreePorts;
 
 /**
  * A node that answers only ApiVersions itself. The test decides how it responds to all other requests: correctly,

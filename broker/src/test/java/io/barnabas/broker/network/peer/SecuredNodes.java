@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.storage.testing.FreePorts;
 
 /** Nodes in this JVM, each with its own roles and settings. They keep their ports when they start again. */
 final class SecuredNodes implements AutoCloseable {

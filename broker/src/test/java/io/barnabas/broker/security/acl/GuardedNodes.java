@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.SaslAuthenticateRequest;
 import io.barnabas.protocol.message.SaslAuthenticateResponse;
 import io.barnabas.protocol.message.SaslHandshakeRequest;
 import io.barnabas.protocol.message.SaslHandshakeResponse;
-import io.barnabas.storage.testing.FreePorts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 import io.barnabas.broker.tool.Distribution.Answer;
 import io.barnabas.broker.tool.process.BrokerProcess;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

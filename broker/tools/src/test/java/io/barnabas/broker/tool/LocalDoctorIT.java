@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.tool.process.BrokerProcess;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -17,7 +17,7 @@ import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -10,9 +10,9 @@ import java.util.Map;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.objectstore.ObjectStores;
 import io.barnabas.broker.objectstore.StoreCheck;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.file.RealDisk;
-import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

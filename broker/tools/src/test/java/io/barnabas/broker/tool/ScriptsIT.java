@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.tool.Distribution.Answer;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.security.ClientFile;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.LiveFiles;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;

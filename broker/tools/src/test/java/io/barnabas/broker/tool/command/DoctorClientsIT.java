@@ -9,9 +9,9 @@ import java.util.concurrent.ExecutionException;
 
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.testing.RawClient;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
-import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.junit.jupiter.api.Tag;

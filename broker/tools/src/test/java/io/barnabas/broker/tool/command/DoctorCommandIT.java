@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.Main;
 import io.barnabas.broker.client.doctor.FindingKind;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;

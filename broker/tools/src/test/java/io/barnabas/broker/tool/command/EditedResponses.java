@@ -19,11 +19,11 @@ import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.harness.AcceptLoop;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireWriter;
-import io.barnabas.storage.testing.FreePorts;
 
 /** Connects commands to broker 1 through a proxy that changes its answers, to show a small disk or an older release. */
 final class EditedResponses extends ClientPlatform implements AutoCloseable {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.tool.command.MirrorPair.End;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Running.Answer;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

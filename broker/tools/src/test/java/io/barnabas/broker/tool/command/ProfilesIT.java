@@ -18,7 +18,7 @@ import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.ClientProfiles;
 import io.barnabas.broker.tool.terminal.Streams;
-import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.harness.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

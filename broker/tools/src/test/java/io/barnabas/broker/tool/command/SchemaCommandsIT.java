@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.FreePorts;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.SchemaRegistryCallRequest;
 import io.barnabas.protocol.message.SchemaRegistryCallResponse;
-import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.barnabas.storage.testing;
+package io.barnabas.harness;
 
 import java.io.IOException;
 import java.net.InetAddress;
