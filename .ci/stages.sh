@@ -10,7 +10,10 @@ commit=$(git describe --always --dirty --exclude '*')
 run_timed() {
   stage_name=$1 SECONDS=0
   shift
-  trap 'echo "$SECONDS" > "$scratch/$stage_name.seconds"' EXIT
+  # After SIGKILL, the script cannot stop its stages, so each of them watches it.
+  { while kill -0 $$ 2> /dev/null; do sleep 1; done; kill 0; } > /dev/null 2>&1 9>&- &
+  watcher=$!
+  trap 'kill "$watcher" 2> /dev/null || :; echo "$SECONDS" > "$scratch/$stage_name.seconds"' EXIT
   echo "== $stage_name"
   "$@"
 }
