@@ -17,7 +17,7 @@ jobs:
     outputs:
       suites: ${{ steps.list.outputs.suites }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "suites=$(.ci/full --list | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
 
@@ -30,12 +30,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The tests build the releases from the history.
       - uses: ./.github/actions/as-root
         with:
-          command: .ci/full --minutes 60 ${{ matrix.suite }}
+          command: BARNABAS_SUITES_DIR=${{ runner.temp }}/suites .ci/full --minutes 60 ${{ matrix.suite }}
           logs: suite-logs-${{ matrix.suite }}
 
   larger:
@@ -50,10 +50,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25

@@ -24,8 +24,8 @@ jobs:
       image: ${{ steps.build.outputs.image }}
       version: ${{ steps.build.outputs.version }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
@@ -40,7 +40,7 @@ jobs:
             bin/release
           fi
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: release
           path: target/release/${{ github.sha }}/
@@ -68,7 +68,7 @@ jobs:
       IMAGE: ${{ needs.files.outputs.image }}:${{ needs.files.outputs.version }}-${{ matrix.architecture }}
       VERSION: ${{ needs.files.outputs.version }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: >-
           docker build --tag "$IMAGE"
           --label "org.opencontainers.image.version=$VERSION"
@@ -85,7 +85,7 @@ jobs:
       - if: failure()
         run: docker logs broker
       - run: docker save --output image.tar "$IMAGE"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: image-${{ matrix.architecture }}
           path: image.tar
@@ -101,15 +101,15 @@ jobs:
       contents: read
       packages: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
           server-id: github
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - env:
@@ -130,7 +130,7 @@ jobs:
       IMAGE: ${{ needs.files.outputs.image }}
       VERSION: ${{ needs.files.outputs.version }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: "{release,image-*}"
       - env:
@@ -154,7 +154,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - working-directory: files

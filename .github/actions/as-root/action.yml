@@ -12,11 +12,11 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v4
+    - uses: actions/setup-java@v5
       with:
         distribution: temurin
         java-version: 17
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - shell: bash
@@ -26,10 +26,12 @@ runs:
         sudo git config --system --add safe.directory '*'
         sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=${JDK25_HOME:-}" bash -c "$COMMAND"
     - if: failure()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.logs }}
         path: |
           **/target/*-reports/
           compat-tests/target/faults/
           target/release/*/logs/
+          ${{ runner.temp }}/suites/copies/*/**/target/*-reports/
+          ${{ runner.temp }}/suites/copies/*/compat-tests/target/faults/
