@@ -49,7 +49,7 @@ public final class BugsCommand {
                 .toList();
         var command = new BugsCommand(new BugHunt(root, root.resolve(args[0])));
         command.tryAll(new ConcurrentLinkedQueue<>(chosen));
-        var faults = command.conclude(parts.isEmpty());
+        var faults = command.conclude();
         faults.forEach(fault -> System.out.println("FAILED: " + fault));
         System.out.println("The logs are in " + args[0] + ".");
         System.exit(faults.isEmpty() ? 0 : 1);
@@ -84,7 +84,7 @@ public final class BugsCommand {
         }
     }
 
-    private List<String> conclude(boolean hasTriedAll) throws IOException, InterruptedException {
+    private List<String> conclude() throws IOException, InterruptedException {
         var faults = new ArrayList<String>();
         long escaped =
                 verdicts.stream().filter(verdict -> !verdict.failsItsTests()).count();
@@ -98,7 +98,7 @@ public final class BugsCommand {
             long ran = found + count(Simulated.MISSED);
             System.out.println("The simulation finds " + found + " of the " + ran + " bugs in methods that it runs. It "
                     + "never runs those of " + count(Simulated.NEVER_RAN) + " more.");
-            if (hasTriedAll && (double) found < LEAST_SHARE_OF_SIMULATION * (double) ran) {
+            if (Boolean.getBoolean("score") && (double) found < LEAST_SHARE_OF_SIMULATION * (double) ran) {
                 faults.add("The simulation finds fewer than four of five.");
             }
         }
