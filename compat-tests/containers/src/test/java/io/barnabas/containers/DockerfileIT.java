@@ -55,6 +55,16 @@ class DockerfileIT extends ImageSwapChecks {
     }
 
     @Test
+    void theLogNamesTheCommit() throws Exception {
+        var commit = Ended.run("git", "rev-parse", "HEAD").text().substring(0, 10);
+        try (var container =
+                new GenericContainer<>(built).waitingFor(Wait.forLogMessage(".*Kafka Server started.*", 1))) {
+            container.start();
+            assertTrue(container.getLogs().contains("(commit " + commit + ")"), container::getLogs);
+        }
+    }
+
+    @Test
     void withoutKafkasJarsTheirScriptsNameTheRemedy() throws Exception {
         var ended = Ended.run("docker", "run", "--rm", built.asCanonicalNameString(), "kafka-producer-perf-test");
         assertEquals(1, ended.code(), ended.text());
