@@ -115,7 +115,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The jars of another version would stay in the unpacked distribution, and could come first on the class path. -->
+        <!-- The jars of another version, ours or a library's, would stay in the unpacked distribution, and could come first
+             on the class path. And Maven would write into the files that running brokers have open. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
@@ -131,14 +132,8 @@
                 <fileset>
                   <directory>${distribution.directory}/${distribution.name}/${distribution.name}/libs</directory>
                   <includes>
-                    <include>broker-*.jar</include>
-                    <include>raft-metadata-*.jar</include>
-                    <include>storage-*.jar</include>
-                    <include>wire-protocol-*.jar</include>
+                    <include>**/*.jar</include>
                   </includes>
-                  <excludes>
-                    <exclude>*-${project.version}.jar</exclude>
-                  </excludes>
                 </fileset>
               </filesets>
             </configuration>
