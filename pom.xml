@@ -43,7 +43,7 @@
     <!-- The Kafka version whose schemas and behaviour we follow. Set only here. -->
     <kafka.version>4.4.0</kafka.version>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jraft.version>1.4.1</jraft.version>
     <!-- JRaft's generated code needs protobuf 3.25. -->
     <protobuf.version>3.25.5</protobuf.version>
@@ -61,14 +61,14 @@
     <jopt-simple.version>5.0.4</jopt-simple.version>
     <!-- Draws the charts of the web page. PageFiles contains the version, too. -->
     <uplot.version>1.6.30</uplot.version>
-    <!-- The compression libraries of kafka-clients, in the same versions. -->
-    <zstd-jni.version>1.5.7-17</zstd-jni.version>
-    <lz4-java.version>1.11.2</lz4-java.version>
-    <snappy-java.version>1.1.10.7</snappy-java.version>
+    <!-- The compression libraries of kafka-clients. They parse clients' bytes, so their fixes do not wait for Kafka. -->
+    <zstd-jni.version>1.5.7-29</zstd-jni.version>
+    <lz4-java.version>1.17.1</lz4-java.version>
+    <snappy-java.version>1.1.10.13</snappy-java.version>
     <!-- Hashes the topics of a group, as in Kafka. -->
-    <hash4j.version>0.22.0</hash4j.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <!-- jackson-jr writes JSON. jackson-databind reads the message schemas at build time, and the schemas of records. -->
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
 
     <!-- Decode and encode records that have a schema. -->
     <avro.version>1.12.2</avro.version>

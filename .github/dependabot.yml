@@ -7,10 +7,6 @@ updates:
     ignore:
       # A new version of Kafka changes our behaviour; see compat-tests/README.md.
       - dependency-name: org.apache.kafka:*
-      # These follow kafka-clients.
-      - dependency-name: com.github.luben:zstd-jni
-      - dependency-name: at.yawk.lz4:lz4-java
-      - dependency-name: org.xerial.snappy:snappy-java
       # JRaft's generated code needs protobuf 3.25.
       - dependency-name: com.google.protobuf:*
         update-types: [version-update:semver-major]
