@@ -481,7 +481,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-exports,-requires-automatic</arg>
+              <arg>-Xlint:all,-processing,-serial,-options,-exports,-requires-automatic,-try</arg>
               <!-- Compiles concatenations to StringBuilder calls. Linking them at run time delays the start by 50 ms. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>

@@ -29,6 +29,7 @@ class ClusterTransactionsIT {
 
     /** The coordinators and the partitions are spread over three brokers. */
     @Test
+    @SuppressWarnings("removal") // No consumer can supply the metadata of this group.
     void transactionsSpanBrokers() throws Exception {
         try (var cluster = TestCluster.start(home, Map.of());
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {

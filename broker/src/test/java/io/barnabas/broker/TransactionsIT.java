@@ -44,6 +44,7 @@ class TransactionsIT {
 
     @ParameterizedTest
     @ValueSource(shorts = {0, 2})
+    @SuppressWarnings("removal") // No consumer can supply the metadata of this group.
     void onlyCommittedRecordsAndOffsetsAreVisible(short version) throws Exception {
         try (var broker = TestBroker.start(logDir);
                 var admin = Admin.create(broker.clientSettings())) {

@@ -1,12 +1,9 @@
 package io.barnabas.broker.logging;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sun.misc.Signal;
-import sun.misc.SignalHandler;
 
 /**
  * Logs which signal ends the process, before the JVM runs the shutdown hooks. Some scripts look for these lines in
@@ -32,23 +29,13 @@ public final class SignalLog {
     /** Lets SIGHUP end the process without shutdown hooks, unless it is ignored. */
     public static void endAtOnceOnHangUp() {
         try {
-            if (Signal.handle(new Signal("HUP"), SignalHandler.SIG_DFL) == SignalHandler.SIG_IGN) {
-                Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
-            }
+            SignalHandlers.useSystemDefault("HUP");
         } catch (IllegalArgumentException e) {
             LOG.debug("The JVM does not handle SIGHUP: {}", e.getMessage());
         }
     }
 
     private static void logSignal(String name) {
-        var usual = new CompletableFuture<SignalHandler>();
-        var before = Signal.handle(new Signal(name), signal -> {
-            LOG.info("Terminating process due to signal {}", signal);
-            usual.join().handle(signal);
-        });
-        usual.complete(before);
-        if (before == SignalHandler.SIG_IGN) {
-            Signal.handle(new Signal(name), before);
-        }
+        SignalHandlers.prepend(name, () -> LOG.info("Terminating process due to signal SIG{}", name));
     }
 }

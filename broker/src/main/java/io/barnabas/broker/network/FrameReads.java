@@ -64,7 +64,7 @@ public final class FrameReads implements RecvByteBufAllocator {
     }
 
     @Override
-    public Handle newHandle() {
+    public ExtendedHandle newHandle() {
         return new IntoFrames((ExtendedHandle) others.newHandle());
     }
 

@@ -154,7 +154,7 @@ class ConfigFactsTest {
             var type = entry.type() == null ? 0 : entry.type().id();
             actual.put(
                     entry.name(),
-                    line(entry.value(), entry.source().id(), entry.readOnly(), entry.sensitive(), (byte) type)
+                    line(entry.value(), entry.source().id(), entry.readOnly(), entry.sensitive(), type)
                             + synonyms);
         });
         assertEquals(lines(expected), lines(actual));

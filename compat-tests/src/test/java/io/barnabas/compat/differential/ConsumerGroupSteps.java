@@ -360,7 +360,7 @@ final class ConsumerGroupSteps {
 
     /** Sorts topics and classic members, whose order is that of a hash table of ids. */
     static JsonNode sorted(JsonNode value, UnaryOperator<String> masking) {
-        value.fields().forEachRemaining(field -> {
+        value.properties().forEach(field -> {
             if (field.getValue() instanceof ArrayNode array
                     && UNORDERED.matcher(field.getKey()).find()) {
                 var elements = new ArrayList<JsonNode>();

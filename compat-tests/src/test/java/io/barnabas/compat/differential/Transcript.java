@@ -118,8 +118,7 @@ public final class Transcript {
     private JsonNode mask(String field, JsonNode node) {
         if (node instanceof ObjectNode object) {
             ObjectNode masked = object.objectNode();
-            object.fields()
-                    .forEachRemaining(entry -> masked.set(entry.getKey(), mask(entry.getKey(), entry.getValue())));
+            object.properties().forEach(entry -> masked.set(entry.getKey(), mask(entry.getKey(), entry.getValue())));
             if (masked.path("recordErrors").isArray()
                     && masked.path("recordErrors").isEmpty()) {
                 // Kafka explains only refused records, while Barnabas explains every refusal.

@@ -53,6 +53,7 @@ final class TransactionalWorkload extends Workload {
         }
     }
 
+    @SuppressWarnings("removal") // No consumer can supply the metadata of this group.
     private void write(KafkaProducer<Void, Long> producer, long number) {
         producer.beginTransaction();
         for (int i = 0; i < COPIES * PARTITIONS; i++) {

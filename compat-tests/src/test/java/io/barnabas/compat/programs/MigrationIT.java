@@ -236,6 +236,7 @@ class MigrationIT {
     }
 
     /** Writes transactions. Every third is aborted; the others also commit an offset. */
+    @SuppressWarnings("removal") // No consumer can supply the metadata of this group.
     private static void produceTransactions(String servers, int count) {
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", servers, "transactional.id", "the-id"),

@@ -60,7 +60,7 @@ class KafkaAgreementTest {
             batch.ensureValid();
             assertEquals(records, fromKafka(batch), "seed " + seed);
             assertSameHeader(batch, new RecordBatch().wrap(bytes, 0), "seed " + seed);
-            assertEquals(codec.id(), (byte) batch.compressionType().id);
+            assertEquals(codec.id(), batch.compressionType().id);
         }
     }
 
