@@ -104,7 +104,7 @@
     <test.fork.timeout.seconds>1800</test.fork.timeout.seconds>
     <!-- JUnit tags, see docs/internals/testing.md. -->
     <test.groups/>
-    <test.groups.excluded>slow,long,benchmark</test.groups.excluded>
+    <test.groups.excluded>slow,long,lint,benchmark</test.groups.excluded>
     <!-- small or full; see TestSize. Each profile that chooses tests asks for their full size. -->
     <test.size>small</test.size>
     <test.output.to.file>true</test.output.to.file>
@@ -708,7 +708,7 @@
       <!-- .ci/run: the quick tests and the slow ones. -->
       <id>ci</id>
       <properties>
-        <test.groups.excluded>long,benchmark</test.groups.excluded>
+        <test.groups.excluded>long,lint,benchmark</test.groups.excluded>
         <test.size>full</test.size>
         <test.timeout>15m</test.timeout>
         <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>

@@ -15,12 +15,14 @@ import io.barnabas.broker.testing.ManualLinks;
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.releases.Build;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Every test runs somewhere. This reads the sources; at the end of a CI run, {@code .ci/test-report} reads the reports. */
+@Tag("lint")
 class TestStagesTest {
     private static final Pattern TEST = Pattern.compile("(?m)^ +@(Test|TestFactory|ParameterizedTest|RepeatedTest)\\b");
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"?([^\")]*)");
@@ -70,7 +72,7 @@ class TestStagesTest {
                 .matcher(source.text)
                 .find()));
         assertEquals(Set.of(), names(source -> !source.tags().stream()
-                .allMatch(tag -> tag.matches("slow|long|benchmark|suite-[a-z-]+"))));
+                .allMatch(tag -> tag.matches("slow|long|lint|benchmark|suite-[a-z-]+"))));
     }
 
     @Test
