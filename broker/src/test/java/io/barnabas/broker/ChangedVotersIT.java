@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.controlplane.quorum.FirstQuorum;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.RawClient;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.metadata.quorum.JRaftQuorum;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.barnabas.protocol.message.MetadataRequest;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.testing.TestNodes.await;
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -35,35 +36,37 @@ class ChangedVotersIT {
     Path home;
 
     /** With this timeout, new nodes would have elected a leader by the time that they warn. */
-    private static Map<String, String> fixed(String voters) {
+    private static Map<String, String> fixed(TestCluster nodes, Integer... ids) {
+        var voters = nodes.plan().voters(List.of(ids));
         return Map.of("controller.quorum.voters", voters, "controller.quorum.fetch.timeout.ms", "1000");
     }
 
-    private static Map<String, String> changing(TestNodes nodes) {
+    private static Map<String, String> changing(TestCluster nodes) {
         return Map.of(
                 "controller.quorum.voters", "",
-                "controller.quorum.bootstrap.servers", nodes.voters(1, 2, 3).replaceAll("[0-9]+@", ""),
+                "controller.quorum.bootstrap.servers",
+                        nodes.plan().voters(List.of(1, 2, 3)).replaceAll("[0-9]+@", ""),
                 "controller.quorum.auto.join.enable", "true");
     }
 
     @Test
     void newNodesThatAreAMajorityFoundNoSecondQuorumAndCanGetVotesLater() throws Exception {
-        try (var nodes = new TestNodes(home, 3);
+        try (var nodes = new TestCluster(new ClusterPlan(home).combined(1, 2, 3));
                 var ofNew = CapturedLog.of(FirstQuorum.class.getName());
                 var ofOld = CapturedLog.of(JRaftQuorum.class.getName())) {
-            nodes.start(1, fixed(nodes.voters(1)));
+            nodes.launch(1, fixed(nodes, 1));
             create(nodes, 1, "old", 1);
             nodes.stop(1);
 
-            nodes.start(2, fixed(nodes.voters(1, 2, 3)));
-            nodes.start(3, fixed(nodes.voters(1, 2, 3)));
+            nodes.launch(2, fixed(nodes, 1, 2, 3));
+            nodes.launch(3, fixed(nodes, 1, 2, 3));
             await(
                     "both say what they wait for",
                     () -> ofNew.lines("waits for node 1").size() == 2);
             assertEquals(-1, nodes.controllers(2).controllerId());
             assertEquals(-1, nodes.controllers(3).controllerId());
 
-            nodes.start(1, fixed(nodes.voters(1, 2, 3)));
+            nodes.launch(1, fixed(nodes, 1, 2, 3));
             nodes.node(2);
             create(nodes, 3, "new", 3);
             assertEquals(Set.of("old", "new"), topics(nodes, 3));
@@ -74,7 +77,7 @@ class ChangedVotersIT {
             // The remedy that the warnings name. A new node goes first, because it has no log that names the voters.
             for (int id : List.of(2, 1, 3)) {
                 nodes.stop(id);
-                nodes.start(id, changing(nodes));
+                nodes.launch(id, changing(nodes));
                 assertEquals(Set.of("old", "new"), topics(nodes, id));
             }
             await("all are voters", () -> voters(nodes, 1).equals(List.of(1, 2, 3)));
@@ -83,28 +86,28 @@ class ChangedVotersIT {
 
     @Test
     void threeFixedVotersSurviveAShorterListAndBecomeChangingOnes() throws Exception {
-        try (var nodes = new TestNodes(home, 3)) {
+        try (var nodes = new TestCluster(new ClusterPlan(home).combined(1, 2, 3))) {
             for (int id = 1; id <= 3; id++) {
-                nodes.start(id, fixed(nodes.voters(1, 2, 3)));
+                nodes.launch(id, fixed(nodes, 1, 2, 3));
             }
             nodes.node(2);
             nodes.node(3);
             create(nodes, 1, "old", 3);
 
             nodes.stop(1);
-            nodes.start(1, fixed(nodes.voters(1, 2)));
+            nodes.launch(1, fixed(nodes, 1, 2));
             assertEquals(Set.of("old"), topics(nodes, 1));
 
             for (int id = 1; id <= 3; id++) {
                 nodes.stop(id);
-                nodes.start(id, changing(nodes));
+                nodes.launch(id, changing(nodes));
                 create(nodes, id, "by-" + id, 3);
             }
             await("all have registered an address", () -> voters(nodes, 1).equals(List.of(1, 2, 3)));
         }
     }
 
-    private static void create(TestNodes nodes, int id, String topic, int replicas) throws Exception {
+    private static void create(TestCluster nodes, int id, String topic, int replicas) throws Exception {
         try (var admin = Admin.create(nodes.node(id).clientSettings())) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) replicas)))
                     .all()
@@ -113,7 +116,7 @@ class ChangedVotersIT {
         }
     }
 
-    private static Set<String> topics(TestNodes nodes, int id) throws Exception {
+    private static Set<String> topics(TestCluster nodes, int id) throws Exception {
         try (var client = new RawClient(nodes.node(id).port())) {
             return client.call(new MetadataRequest().topics(null), 12, MetadataResponse.class).topics().stream()
                     .map(MetadataResponse.MetadataResponseTopic::name)
@@ -121,7 +124,7 @@ class ChangedVotersIT {
         }
     }
 
-    private static List<Integer> voters(TestNodes nodes, int id) throws Exception {
+    private static List<Integer> voters(TestCluster nodes, int id) throws Exception {
         return nodes.controllers(id).brokers().stream()
                 .map(DescribeClusterBroker::brokerId)
                 .toList();

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.CreateTopicsRequest;
@@ -49,6 +48,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -146,7 +146,7 @@ class EveryGroupVersionIT {
                         ErrorCode.INVALID_REQUEST.code(),
                         found.coordinators().get(0).errorCode());
             } else {
-                TestNodes.await(
+                await(
                         "the share coordinator is found",
                         () -> client.call(request, 6, FindCoordinatorResponse.class)
                                         .coordinators()

@@ -5,21 +5,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.harness.FreePorts;
@@ -143,17 +140,12 @@ class GrowingClusterIT {
         }
     }
 
-    /** The configuration uses controller.quorum.bootstrap.servers, so that voters can be added. */
-    private Map<String, String> node(int id, List<Integer> controllerPorts) {
-        return Map.of(
-                "node.id",
-                Integer.toString(id),
-                "listeners",
-                "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + controllerPorts.get(id - 1),
-                "controller.quorum.voters",
-                "",
-                "controller.quorum.bootstrap.servers",
-                controllerPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+    /** Starts the first node as the only voter of a quorum to which the others can be added. */
+    private TestCluster firstOf(int... ids) throws Exception {
+        var cluster = new TestCluster(
+                new ClusterPlan(home).combined(ids).dynamicQuorum().changingBrokerPorts());
+        cluster.start(1);
+        return cluster;
     }
 
     private static List<Integer> voters(Admin admin) throws Exception {
@@ -163,33 +155,23 @@ class GrowingClusterIT {
                 .toList();
     }
 
-    private Path directory(int id) {
-        return home.resolve("node-" + id);
-    }
-
-    private org.apache.kafka.common.Uuid directoryId(int id) throws Exception {
-        return org.apache.kafka.common.Uuid.fromString(DirectoryIdentity.read(directory(id))
+    private static org.apache.kafka.common.Uuid directoryId(TestCluster cluster, int id) throws Exception {
+        return org.apache.kafka.common.Uuid.fromString(DirectoryIdentity.read(cluster.directory(id))
                 .directoryId()
                 .orElseThrow()
                 .toString());
     }
 
-    private void addVoter(Admin admin, int id, int port) throws Exception {
-        admin.addRaftVoter(id, directoryId(id), Set.of(new RaftVoterEndpoint("CONTROLLER", "127.0.0.1", port)))
-                .all()
-                .get(DEADLINE_S, TimeUnit.SECONDS);
+    private static void addVoter(Admin admin, TestCluster cluster, int id) throws Exception {
+        var endpoint =
+                new RaftVoterEndpoint("CONTROLLER", "127.0.0.1", cluster.plan().controllerPort(id));
+        admin.addRaftVoter(id, directoryId(cluster, id), Set.of(endpoint)).all().get(DEADLINE_S, TimeUnit.SECONDS);
     }
 
     /** Starts a node whose directory is empty, and which joins the quorum. */
-    private TestBroker join(int id, boolean joinsByItself, String clusterId, List<Integer> ports) throws Exception {
-        var properties = new HashMap<>(node(id, ports));
-        properties.put("process.roles", "broker,controller");
-        properties.put("controller.listener.names", "CONTROLLER");
-        properties.put("log.dirs", directory(id).toString());
-        InitialVoters.write(BrokerConfig.of(properties), List.of());
-        DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());
-        properties.put("controller.quorum.auto.join.enable", Boolean.toString(joinsByItself));
-        return TestBroker.start(directory(id), properties);
+    private static TestBroker join(TestCluster cluster, int id, boolean joinsByItself) throws Exception {
+        InitialVoters.write(cluster.config(id), List.of());
+        return cluster.start(id, Map.of("controller.quorum.auto.join.enable", Boolean.toString(joinsByItself)));
     }
 
     private static void createTopic(Admin admin, String name, int replicas) throws Exception {
@@ -200,66 +182,52 @@ class GrowingClusterIT {
 
     @Test
     void aClusterGrowsFromOneNodeToThreeAndSurvivesTheLossOfTheFirst() throws Exception {
-        var ports = FreePorts.take(3);
-        var clusterId = Uuid.random().toString();
-        DirectoryIdentity.format(directory(1), clusterId, 1, Uuid.random());
-        var first = TestBroker.start(directory(1), node(1, ports));
-        var second = join(2, false, clusterId, ports);
-        TestBroker third = null;
-        try (var admin = Admin.create(second.clientSettings())) {
+        try (var cluster = firstOf(1, 2, 3);
+                var admin = Admin.create(join(cluster, 2, false).clientSettings())) {
             createTopic(admin, "t", 1);
             assertEquals(List.of(1), voters(admin));
             assertEquals(List.of(2), observers(admin));
-            addVoter(admin, 2, ports.get(1));
-            third = join(3, true, clusterId, ports);
+            addVoter(admin, cluster, 2);
+            join(cluster, 3, true);
             while (!voters(admin).equals(List.of(1, 2, 3))) {
                 TimeUnit.MILLISECONDS.sleep(20);
             }
             assertEquals(List.of(), observers(admin));
 
             // The third node loses its disk. After the first node has stopped, the cluster needs the third node's vote.
-            third.close();
-            Files.move(directory(3), home.resolve("lost"));
-            third = join(3, false, clusterId, ports);
+            cluster.stop(3);
+            cluster.replaceFirstDisk(3);
+            join(cluster, 3, false);
             createTopic(admin, "u", 1);
-            admin.removeRaftVoter(1, directoryId(1)).all().get(DEADLINE_S, TimeUnit.SECONDS);
+            admin.removeRaftVoter(1, directoryId(cluster, 1)).all().get(DEADLINE_S, TimeUnit.SECONDS);
             assertEquals(List.of(2, 3), voters(admin));
             createTopic(admin, "v", 2);
-            try (var removed = Admin.create(first.clientSettings())) {
+            try (var removed = Admin.create(cluster.node(1).clientSettings())) {
                 createTopic(removed, "w", 3);
                 assertEquals(
                         Set.of("t", "u", "v", "w"), removed.listTopics().names().get(DEADLINE_S, TimeUnit.SECONDS));
             }
-            first.close();
+            cluster.stop(1);
             createTopic(admin, "x", 2);
-        } finally {
-            first.close();
-            second.close();
-            if (third != null) {
-                third.close();
-            }
         }
     }
 
     @Test
     void aVoterStaysIfTheOthersWouldHaveNoMajority() throws Exception {
-        var ports = FreePorts.take(3);
-        var clusterId = Uuid.random().toString();
-        DirectoryIdentity.format(directory(1), clusterId, 1, Uuid.random());
-        try (var first = TestBroker.start(directory(1), node(1, ports));
-                var second = join(2, false, clusterId, ports);
-                var admin = Admin.create(first.clientSettings())) {
-            addVoter(admin, 2, ports.get(1));
-            try (var third = join(3, false, clusterId, ports)) {
-                addVoter(admin, 3, ports.get(2));
-            }
+        try (var cluster = firstOf(1, 2, 3);
+                var admin = Admin.create(cluster.node(1).clientSettings())) {
+            join(cluster, 2, false);
+            addVoter(admin, cluster, 2);
+            join(cluster, 3, false);
+            addVoter(admin, cluster, 3);
+            cluster.stop(3);
 
-            var removal = admin.removeRaftVoter(2, directoryId(2)).all();
+            var removal = admin.removeRaftVoter(2, directoryId(cluster, 2)).all();
             var refusal = assertThrows(ExecutionException.class, () -> removal.get(DEADLINE_S, TimeUnit.SECONDS));
             assertTrue(refusal.getMessage().contains("[3] do not answer"), refusal::getMessage);
             createTopic(admin, "t", 1);
 
-            admin.removeRaftVoter(3, directoryId(3)).all().get(DEADLINE_S, TimeUnit.SECONDS);
+            admin.removeRaftVoter(3, directoryId(cluster, 3)).all().get(DEADLINE_S, TimeUnit.SECONDS);
             assertEquals(List.of(1, 2), voters(admin));
         }
     }
@@ -270,37 +238,20 @@ class GrowingClusterIT {
      */
     @Test
     void aGrownClusterStartsAgainAfterAllNodesHaveStopped() throws Exception {
-        var ports = FreePorts.take(2);
-        var clusterId = Uuid.random().toString();
-        DirectoryIdentity.format(directory(1), clusterId, 1, Uuid.random());
-        try (var first = TestBroker.start(directory(1), node(1, ports));
-                var second = join(2, true, clusterId, ports);
-                var admin = Admin.create(second.clientSettings())) {
-            while (!voters(admin).equals(List.of(1, 2))) {
-                TimeUnit.MILLISECONDS.sleep(20);
+        try (var cluster = firstOf(1, 2)) {
+            try (var admin = Admin.create(join(cluster, 2, true).clientSettings())) {
+                while (!voters(admin).equals(List.of(1, 2))) {
+                    TimeUnit.MILLISECONDS.sleep(20);
+                }
+            }
+            cluster.stop(2, 1);
+            cluster.plan()
+                    .set("controller.quorum.bootstrap.servers", cluster.plan().address(1, "CONTROLLER"));
+            cluster.startAll();
+            try (var admin = Admin.create(cluster.node(1).clientSettings())) {
+                createTopic(admin, "u", 1);
             }
         }
-        var bootstrap = Map.of("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.get(0));
-        var starting = new CompletableFuture<TestBroker>();
-        var thread = new Thread(() -> {
-            try {
-                starting.complete(start(1, ports, bootstrap));
-            } catch (Exception e) {
-                starting.completeExceptionally(e);
-            }
-        });
-        thread.start();
-        try (var second = start(2, ports, bootstrap);
-                var first = starting.get(DEADLINE_S, TimeUnit.SECONDS);
-                var admin = Admin.create(first.clientSettings())) {
-            createTopic(admin, "u", 1);
-        }
-    }
-
-    private TestBroker start(int id, List<Integer> ports, Map<String, String> changes) throws Exception {
-        var properties = new HashMap<>(node(id, ports));
-        properties.putAll(changes);
-        return TestBroker.start(directory(id), properties);
     }
 
     private static boolean isIn(Admin admin, List<Integer> brokers) throws Exception {

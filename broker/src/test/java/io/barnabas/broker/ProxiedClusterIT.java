@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.testing.CapturedLog;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.ClusterPlan;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.testing.TestProxy;
 import io.barnabas.harness.FreePorts;
 import io.barnabas.metadata.controller.Controller;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.testing.TestNodes.await;
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
@@ -36,7 +37,8 @@ class ProxiedClusterIT {
 
     private final Map<Integer, TestProxy> proxies = new HashMap<>();
     private final Map<Integer, Integer> advertised = new HashMap<>();
-    private TestNodes nodes;
+    private ClusterPlan plan;
+    private TestCluster nodes;
 
     @AfterEach
     void stop() throws Exception {
@@ -54,26 +56,19 @@ class ProxiedClusterIT {
     }
 
     private void startCluster() throws Exception {
-        nodes = new TestNodes(home, NODES);
+        plan = new ClusterPlan(home).combined(1, 2, 3).brokers(NODES);
+        nodes = new TestCluster(plan);
         var voters = new ArrayList<String>();
         for (int id = 1; id < NODES; id++) {
-            voters.add(id + "@" + proxied(nodes.controllerPort(id)));
+            voters.add(id + "@" + proxied(plan.controllerPort(id)));
         }
-        for (int id = 1; id <= NODES; id++) {
-            var settings = new HashMap<String, String>();
-            settings.put("controller.quorum.voters", String.join(",", voters));
-            settings.put("advertised.listeners", "PLAINTEXT://" + proxied(nodes.brokerPort(id)));
-            settings.put("broker.session.timeout.ms", "600000");
-            settings.put("controller.quorum.fetch.timeout.ms", "8000");
-            if (id == NODES) {
-                settings.put("process.roles", "broker");
-                settings.put("listeners", "PLAINTEXT://127.0.0.1:" + nodes.brokerPort(id));
-            }
-            nodes.start(id, settings);
+        plan.set("controller.quorum.voters", String.join(",", voters))
+                .set("broker.session.timeout.ms", "600000")
+                .set("controller.quorum.fetch.timeout.ms", "8000");
+        for (int id : plan.ids()) {
+            plan.setOn(id, Map.of("advertised.listeners", "PLAINTEXT://" + proxied(plan.brokerPort(id))));
         }
-        for (int id = 1; id <= NODES; id++) {
-            nodes.node(id);
-        }
+        nodes.startAll();
     }
 
     private void restart(List<Integer> ports) throws Exception {
@@ -93,7 +88,7 @@ class ProxiedClusterIT {
         try (var log = CapturedLog.of(Controller.class.getName())) {
             int active = nodes.controllers(1).controllerId();
 
-            restart(List.of(nodes.brokerPort(NODES), nodes.brokerPort(active % 3 + 1), nodes.controllerPort(active)));
+            restart(List.of(plan.brokerPort(NODES), plan.brokerPort(active % 3 + 1), plan.controllerPort(active)));
             restart(List.copyOf(proxies.keySet()));
             await("the proxies are in use again", () -> proxies.values().stream()
                     .allMatch(TestProxy::isInUse));
@@ -105,18 +100,14 @@ class ProxiedClusterIT {
 
     @Test
     void aControllerRegistersTheAddressThatItAdvertises() throws Exception {
-        nodes = new TestNodes(home, 1);
-        var address = proxied(nodes.controllerPort(1)).replace("127.0.0.1", "localhost");
-        nodes.start(
-                1,
-                Map.of(
-                        "controller.quorum.voters",
-                        "",
-                        "controller.quorum.bootstrap.servers",
-                        address,
+        plan = new ClusterPlan(home).combined(1).dynamicQuorum();
+        nodes = new TestCluster(plan);
+        var address = proxied(plan.controllerPort(1)).replace("127.0.0.1", "localhost");
+        plan.set("controller.quorum.bootstrap.servers", address)
+                .set(
                         "advertised.listeners",
-                        "PLAINTEXT://127.0.0.1:" + nodes.brokerPort(1) + ",CONTROLLER://" + address));
-        nodes.node(1);
+                        "PLAINTEXT://127.0.0.1:" + plan.brokerPort(1) + ",CONTROLLER://" + address);
+        nodes.startAll();
 
         DescribeClusterBroker controller = nodes.controllers(1).brokers().get(0);
         assertEquals(address, controller.host() + ":" + controller.port());

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.network.loop.IoThread;
 import io.barnabas.broker.testing.AdminPages;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.harness.FreePorts;
-import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,19 +34,10 @@ class EarlyHealthIT {
 
     @Test
     void aBrokerThatWaitsForItsControllerIsHealthyButNotReady() throws Exception {
-        var controllerAddress = "127.0.0.1:" + FreePorts.take(1).get(0);
-        var clusterId = Uuid.random().toString();
-        DirectoryIdentity.format(home.resolve("1"), clusterId, 1, Uuid.random());
-        DirectoryIdentity.format(home.resolve("2"), clusterId, 2, Uuid.random());
-        try (var pages = new AdminPages()) {
-            var broker = startSoon(
-                    home.resolve("2"),
-                    Map.of(
-                            "node.id", "2",
-                            "process.roles", "broker",
-                            "listeners", "PLAINTEXT://127.0.0.1:0",
-                            "admin.listeners", AdminPages.ANY_PORT,
-                            "controller.quorum.voters", "1@" + controllerAddress));
+        var plan = new ClusterPlan(home).controllers(1).brokers(2).changingBrokerPorts();
+        try (var pages = new AdminPages();
+                var cluster = new TestCluster(plan)) {
+            cluster.launch(2, Map.of("admin.listeners", AdminPages.ANY_PORT));
 
             assertEquals(200, pages.get("/healthz").statusCode());
             assertEquals(200, pages.get("/metrics").statusCode());
@@ -54,18 +45,9 @@ class EarlyHealthIT {
             assertTrue(pages.await("/readyz", 503).contains("The node is starting"));
             assertTrue(pages.await("/insyncz", 503).contains("The node is starting"));
 
-            var controller = TestBroker.start(
-                    home.resolve("1"),
-                    Map.of(
-                            "process.roles", "controller",
-                            "listeners", "CONTROLLER://" + controllerAddress,
-                            "controller.quorum.voters", "1@" + controllerAddress));
-            var started = broker.get();
-            try (controller;
-                    started) {
-                assertEquals("ready\n", pages.await("/readyz", 200));
-                assertEquals("ready\n", pages.await("/insyncz", 200));
-            }
+            cluster.startAll();
+            assertEquals("ready\n", pages.await("/readyz", 200));
+            assertEquals("ready\n", pages.await("/insyncz", 200));
         }
     }
 
@@ -91,20 +73,6 @@ class EarlyHealthIT {
                 broker.close();
             }
         }
-    }
-
-    private static CompletableFuture<TestBroker> startSoon(Path directory, Map<String, String> settings) {
-        var broker = new CompletableFuture<TestBroker>();
-        var thread = new Thread(() -> {
-            try {
-                broker.complete(TestBroker.start(directory, settings));
-            } catch (Exception e) {
-                broker.completeExceptionally(e);
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
-        return broker;
     }
 
     @ParameterizedTest

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,7 +15,8 @@ import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.broker.testing.CapturedLog;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.ClusterPlan;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.testing.TestNodes.await;
+import static io.barnabas.storage.testing.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -54,7 +54,7 @@ class AutoBalanceIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private List<Integer> pagePorts;
-    private TestNodes nodes;
+    private TestCluster nodes;
     private Admin admin;
 
     @Test
@@ -62,13 +62,9 @@ class AutoBalanceIT {
             throws Exception {
         pagePorts = FreePorts.take(4);
         try (var log = CapturedLog.of("io.barnabas.broker.balance");
-                var started = new TestNodes(home, 4)) {
+                var started = new TestCluster(plan(home))) {
             nodes = started;
-            for (int id = 1; id <= 3; id++) {
-                start(id);
-            }
-            nodes.node(2);
-            nodes.node(3);
+            nodes.start(CONTROLLER, 2, 3);
             try (var client = Admin.create(clientSettings())) {
                 admin = client;
                 fillTopic();
@@ -84,7 +80,7 @@ class AutoBalanceIT {
 
     private void showsTheMovesToANewBroker() throws Exception {
         set(THROTTLE, "1");
-        start(4);
+        nodes.launch(4);
         await("two moves with reasons", () -> {
             var moves = moves("admin").get("moves");
             return moves.size() == 2 && moves.findValues("reason").stream().allMatch(JsonNode::isTextual);
@@ -150,41 +146,27 @@ class AutoBalanceIT {
         }
     }
 
-    private void start(int id) throws Exception {
-        var settings = new HashMap<String, String>();
-        var jaas = LOGIN + " user_admin=secret user_guest=secret;";
-        settings.put("controller.quorum.voters", nodes.voters(CONTROLLER));
-        settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-        settings.put("super.users", "User:admin");
-        settings.put("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
-        settings.put("sasl.enabled.mechanisms", "PLAIN");
-        settings.put("sasl.mechanism.controller.protocol", "PLAIN");
-        settings.put("listener.name.controller.plain.sasl.jaas.config", jaas);
-        settings.put("admin.listeners", "127.0.0.1:" + pagePorts.get(id - 1));
-        settings.put("auto.balance.interval.ms", "100");
-        settings.put("auto.balance.stable.ms", "500");
-        settings.put("auto.balance.absent.ms", "1000");
-        settings.put("auto.balance.max.moves", "2");
-        // The test must not depend on how full the disk of this machine is.
-        settings.put("auto.balance.disk.percent", "100");
-        if (id == CONTROLLER) {
-            settings.put("process.roles", "controller");
-            settings.put("listeners", "CONTROLLER://127.0.0.1:" + nodes.controllerPort(id));
-        } else {
-            settings.put("process.roles", "broker");
-            settings.put("listeners", "PLAINTEXT://127.0.0.1:" + nodes.brokerPort(id));
-            settings.put("inter.broker.listener.name", "PLAINTEXT");
-            settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
-            settings.put("listener.name.plaintext.plain.sasl.jaas.config", jaas);
-            // One batch at a time, so that the throttle can hold a move up.
-            settings.put("replica.fetch.max.bytes", "1024");
-        }
-        nodes.start(id, settings);
+    private ClusterPlan plan(Path home) {
+        var plan = new ClusterPlan(home)
+                .controllers(CONTROLLER)
+                .brokers(2, 3, 4)
+                .plainLogins("secret", "admin", List.of("guest"))
+                .acls("admin")
+                .set("auto.balance.interval.ms", "100")
+                .set("auto.balance.stable.ms", "500")
+                .set("auto.balance.absent.ms", "1000")
+                .set("auto.balance.max.moves", "2")
+                // The test must not depend on how full the disk of this machine is.
+                .set("auto.balance.disk.percent", "100")
+                // One batch at a time, so that the throttle can hold a move up.
+                .setOnBrokers("replica.fetch.max.bytes", "1024");
+        plan.ids().forEach(id -> plan.setOn(id, Map.of("admin.listeners", "127.0.0.1:" + pagePorts.get(id - 1))));
+        return plan;
     }
 
     private Map<String, Object> clientSettings() {
         return Map.ofEntries(
-                Map.entry("bootstrap.servers", "127.0.0.1:" + nodes.brokerPort(2)),
+                Map.entry("bootstrap.servers", "127.0.0.1:" + nodes.plan().brokerPort(2)),
                 Map.entry("security.protocol", "SASL_PLAINTEXT"),
                 Map.entry("sasl.mechanism", "PLAIN"),
                 Map.entry("sasl.jaas.config", LOGIN + ";"));

@@ -4,13 +4,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.BrokerStartException;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ClusterPlan;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import org.apache.kafka.common.ElectionType;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static io.barnabas.broker.history.Nodes.await;
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -40,7 +42,10 @@ class LostMetadataIT {
     private static final int OTHER = 3;
 
     private final CapturedLog log = CapturedLog.of("io.barnabas");
-    private final Nodes nodes;
+    private final Set<Integer> givenUp = ConcurrentHashMap.newKeySet();
+    private final TestCluster nodes;
+    private final NodeVolumes volumes;
+    private final OnePartitionTopics topics;
 
     private enum Volume {
         EMPTY,
@@ -48,7 +53,10 @@ class LostMetadataIT {
     }
 
     LostMetadataIT(@TempDir Path home) throws Exception {
-        nodes = new Nodes(home, Map.of(CONTROLLER, "controller", BROKER, "broker", OTHER, "broker"));
+        var plan = new ClusterPlan(home).controllers(CONTROLLER).brokers(BROKER, OTHER);
+        nodes = new TestCluster(plan).withKafkaDefaults().onFatal(givenUp::add);
+        volumes = new NodeVolumes(nodes);
+        topics = new OnePartitionTopics(nodes);
     }
 
     @AfterEach
@@ -60,37 +68,37 @@ class LostMetadataIT {
     /** The backup of the controller has the topic "old", but not "new". */
     private void writeBeforeAndAfterBackup() throws Exception {
         nodes.start(CONTROLLER, BROKER);
-        nodes.create("old", BROKER);
+        topics.create("old", BROKER);
         backUpController();
-        nodes.create("new", BROKER);
-        nodes.write(BROKER, "old", "a", "b");
-        nodes.write(BROKER, "new", "c");
+        topics.create("new", BROKER);
+        topics.write(BROKER, "old", "a", "b");
+        topics.write(BROKER, "new", "c");
     }
 
     private void backUpController() throws Exception {
         nodes.stop(CONTROLLER);
-        nodes.save(CONTROLLER, "backup");
+        volumes.save(CONTROLLER, "backup");
         nodes.start(CONTROLLER);
     }
 
     private void replaceController(Volume volume) throws Exception {
         nodes.stop(CONTROLLER);
-        nodes.save(CONTROLLER, "newest");
+        volumes.save(CONTROLLER, "newest");
         if (volume == Volume.EMPTY) {
-            nodes.empty(CONTROLLER);
+            volumes.empty(CONTROLLER);
         } else {
-            nodes.restore(CONTROLLER, "backup");
+            volumes.restore(CONTROLLER, "backup");
         }
         nodes.start(CONTROLLER);
     }
 
     private void assertWholeWithNewestVolume() throws Exception {
-        assertEquals(List.of("new-0"), nodes.directories(BROKER, "new"));
+        assertEquals(List.of("new-0"), volumes.directories(BROKER, "new"));
         nodes.stop(CONTROLLER);
-        nodes.restore(CONTROLLER, "newest");
+        volumes.restore(CONTROLLER, "newest");
         nodes.start(CONTROLLER, BROKER);
-        assertEquals(List.of("a", "b"), nodes.read(BROKER, "old", 2));
-        assertEquals(List.of("c"), nodes.read(BROKER, "new", 1));
+        assertEquals(List.of("a", "b"), topics.read(BROKER, "old", 2));
+        assertEquals(List.of("c"), topics.read(BROKER, "new", 1));
     }
 
     private String refusalOf(int broker) {
@@ -115,7 +123,7 @@ class LostMetadataIT {
         writeBeforeAndAfterBackup();
         replaceController(volume);
 
-        await("the broker to give up", () -> nodes.hasGivenUp(BROKER));
+        await("the broker to give up", () -> givenUp.contains(BROKER));
         assertFalse(log.lines("no controller of its own history is active").isEmpty());
         nodes.stop(BROKER);
         assertEquals(1, log.lines("Broker 2 registered").size(), "it does not register with the wrong controller");
@@ -128,12 +136,12 @@ class LostMetadataIT {
     void aStoppedBrokerDoesNotStartEvenIfTheOtherHistoryIsLonger(Volume volume) throws Exception {
         writeBeforeAndAfterBackup();
         nodes.stop(BROKER);
-        var marker = nodes.volume(BROKER).resolve(CleanShutdown.FILE);
+        var marker = nodes.directory(BROKER).resolve(CleanShutdown.FILE);
         var cleanShutdown = Files.readString(marker);
         replaceController(volume);
         nodes.start(OTHER);
         for (int i = 0; i < 20; i++) {
-            nodes.create(i == 0 ? "new" : "more" + i, OTHER);
+            topics.create(i == 0 ? "new" : "more" + i, OTHER);
         }
         nodes.stop(OTHER);
 
@@ -147,7 +155,7 @@ class LostMetadataIT {
     void logsOfAnEarlierReleaseShowAnEmptyController() throws Exception {
         writeBeforeAndAfterBackup();
         nodes.stop(BROKER);
-        Files.delete(nodes.volume(BROKER).resolve(MetadataPosition.FILE));
+        Files.delete(nodes.directory(BROKER).resolve(MetadataPosition.FILE));
         replaceController(Volume.EMPTY);
 
         assertTrue(refusalOf(BROKER).contains("knows neither these nor this broker"));
@@ -159,15 +167,15 @@ class LostMetadataIT {
         writeBeforeAndAfterBackup();
         nodes.stop(BROKER);
         replaceController(Volume.BACKUP);
-        nodes.set(HistoryCheck.ABANDON, historyOf(BROKER));
+        nodes.plan().set(HistoryCheck.ABANDON, historyOf(BROKER));
         nodes.start(BROKER);
 
         // With the id of the earlier producer, this record would count as a duplicate of "a".
-        nodes.write(BROKER, "old", "d");
-        assertEquals(List.of("a", "b", "d"), nodes.read(BROKER, "old", 3));
+        topics.write(BROKER, "old", "d");
+        assertEquals(List.of("a", "b", "d"), topics.read(BROKER, "old", 3));
         await(
                 "the unknown topic to be put aside",
-                () -> nodes.directories(BROKER, "new").get(0).endsWith("-stray"));
+                () -> volumes.directories(BROKER, "new").get(0).endsWith("-stray"));
         assertTrue(strayRecords(BROKER, "new").contains("c"));
 
         nodes.stop(BROKER);
@@ -179,17 +187,17 @@ class LostMetadataIT {
     @Tag("long")
     void recordsThatAnOutdatedLeaderLacksAreKept() throws Exception {
         nodes.start(CONTROLLER, BROKER, OTHER);
-        nodes.create("orders", BROKER, OTHER);
-        nodes.write(BROKER, "orders", "first");
+        topics.create("orders", BROKER, OTHER);
+        topics.write(BROKER, "orders", "first");
         backUpController();
         nodes.stop(BROKER);
-        nodes.write(OTHER, "orders", "only on the other broker");
+        topics.write(OTHER, "orders", "only on the other broker");
         nodes.stop(OTHER);
         // In the backup both replicas are in sync, and the outdated one leads.
         replaceController(Volume.BACKUP);
-        nodes.set(HistoryCheck.ABANDON, historyOf(BROKER) + "," + historyOf(OTHER));
+        nodes.plan().set(HistoryCheck.ABANDON, historyOf(BROKER) + "," + historyOf(OTHER));
         nodes.start(BROKER);
-        try (var admin = nodes.admin(BROKER)) {
+        try (var admin = topics.admin(BROKER)) {
             var orders = new TopicPartition("orders", 0);
             await("the outdated replica to lead", () -> {
                 admin.electLeaders(ElectionType.UNCLEAN, Set.of(orders))
@@ -205,36 +213,36 @@ class LostMetadataIT {
                 return leader != null && leader.id() == BROKER;
             });
         }
-        nodes.write(BROKER, "orders", "second");
+        topics.write(BROKER, "orders", "second");
         nodes.start(OTHER);
 
         await("the copy", () -> !log.lines("lacks the records from offset 1 to 1")
                 .isEmpty());
         assertTrue(strayRecords(OTHER, "orders").contains("only on the other broker"));
-        assertEquals(List.of("first", "second"), nodes.read(OTHER, "orders", 2));
+        assertEquals(List.of("first", "second"), topics.read(OTHER, "orders", 2));
     }
 
     @Test
     @Tag("long")
     void aFollowerDoesNotTruncateForALeaderFromTheBackup() throws Exception {
         nodes.start(CONTROLLER, BROKER, OTHER);
-        nodes.create("orders", BROKER, OTHER);
-        nodes.write(BROKER, "orders", "first");
+        topics.create("orders", BROKER, OTHER);
+        topics.write(BROKER, "orders", "first");
         nodes.stop(OTHER, BROKER, CONTROLLER);
-        nodes.save(CONTROLLER, "backup");
-        nodes.save(BROKER, "backup");
+        volumes.save(CONTROLLER, "backup");
+        volumes.save(BROKER, "backup");
         nodes.start(CONTROLLER, BROKER, OTHER);
-        nodes.write(BROKER, "orders", "after the backup");
-        var segment = nodes.volume(OTHER).resolve("orders-0/00000000000000000000.log");
+        topics.write(BROKER, "orders", "after the backup");
+        var segment = nodes.directory(OTHER).resolve("orders-0/00000000000000000000.log");
         await("the follower", () -> Files.readString(segment, StandardCharsets.ISO_8859_1)
                 .contains("after the backup"));
         var records = Files.readAllBytes(segment);
 
         // The follower does not find the restored controller. Its leader has the same address and epoch as before.
         nodes.stop(CONTROLLER, BROKER);
-        nodes.restore(CONTROLLER, "backup");
-        nodes.restore(BROKER, "backup");
-        nodes.moveController(CONTROLLER);
+        volumes.restore(CONTROLLER, "backup");
+        volumes.restore(BROKER, "backup");
+        nodes.plan().moveController(CONTROLLER);
         nodes.start(CONTROLLER, BROKER);
 
         await(
@@ -247,8 +255,8 @@ class LostMetadataIT {
     @Test
     void aDeletionIsLoggedWithItsReason() throws Exception {
         nodes.start(CONTROLLER, BROKER);
-        nodes.create("gone", BROKER);
-        try (var admin = nodes.admin(BROKER)) {
+        topics.create("gone", BROKER);
+        try (var admin = topics.admin(BROKER)) {
             admin.deleteTopics(List.of("gone")).all().get();
         }
         await("the line", () -> !log.lines("Deleting the log of gone-0").isEmpty());
@@ -256,11 +264,12 @@ class LostMetadataIT {
     }
 
     private String strayRecords(int broker, String topic) throws Exception {
-        var stray = nodes.directories(broker, topic).stream()
+        var stray = volumes.directories(broker, topic).stream()
                 .filter(name -> name.endsWith("-stray"))
                 .findFirst()
                 .orElseThrow();
         return Files.readString(
-                nodes.volume(broker).resolve(stray).resolve("00000000000000000000.log"), StandardCharsets.ISO_8859_1);
+                nodes.directory(broker).resolve(stray).resolve("00000000000000000000.log"),
+                StandardCharsets.ISO_8859_1);
     }
 }

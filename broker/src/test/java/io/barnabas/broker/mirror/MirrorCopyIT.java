@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
@@ -29,6 +28,7 @@ import io.barnabas.protocol.message.OffsetForLeaderEpochRequest.OffsetForLeaderT
 import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -66,7 +66,7 @@ class MirrorCopyIT {
         target = TestBroker.start(home.resolve("target"));
         admin = Admin.create(source.clientSettings());
         alter(new AlterMirrorRequest().action(MirrorAction.START.code()).sourceServers(source.bootstrapServers()));
-        TestNodes.await("the source is reached", () -> describe().sourceReached());
+        Wait.await("the source is reached", () -> describe().sourceReached());
     }
 
     @AfterAll
@@ -141,7 +141,7 @@ class MirrorCopyIT {
 
             write("ahead", 1, 20);
             var offsets = new ArrayList<Long>();
-            TestNodes.await("the consumer gets its records", () -> {
+            Wait.await("the consumer gets its records", () -> {
                 consumer.poll(Duration.ofMillis(50)).forEach(record -> offsets.add(record.offset()));
                 return offsets.size() >= 5;
             });
@@ -227,7 +227,7 @@ class MirrorCopyIT {
 
     private static MirrorTopic await(String name, Predicate<MirrorTopic> condition) throws Exception {
         var found = new ArrayList<MirrorTopic>();
-        TestNodes.await(
+        Wait.await(
                 "the copy of " + name,
                 () -> found.addAll(describe().topics().stream()
                         .filter(topic ->

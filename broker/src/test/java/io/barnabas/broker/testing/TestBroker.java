@@ -10,6 +10,18 @@ import io.barnabas.broker.config.BrokerConfig;
 
 /** A broker on a free loopback port. It has Kafka's defaults, except for settings that a test overrides. */
 public final class TestBroker implements AutoCloseable {
+    /** What a broker of a test has besides Kafka's defaults, alone or in a {@link TestCluster}. */
+    static final Map<String, String> DEFAULTS = Map.of(
+            "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "admin.listeners", "",
+            "offsets.topic.replication.factor", "1",
+            "offsets.topic.num.partitions", "3",
+            "transaction.state.log.replication.factor", "1",
+            "transaction.state.log.min.isr", "1",
+            "transaction.state.log.num.partitions", "3",
+            "share.coordinator.state.topic.num.partitions", "3",
+            "group.initial.rebalance.delay.ms", "0");
+
     private final Broker broker;
 
     private TestBroker(Broker broker) {
@@ -21,7 +33,11 @@ public final class TestBroker implements AutoCloseable {
     }
 
     public static TestBroker start(Path logDir, Map<String, String> overrides) throws Exception {
-        return new TestBroker(Broker.start(config(logDir, overrides), TestBroker::isUseless));
+        return start(config(logDir, overrides), TestBroker::isUseless);
+    }
+
+    static TestBroker start(BrokerConfig config, Runnable onFatal) {
+        return new TestBroker(Broker.start(config, onFatal));
     }
 
     /** The configuration of such a broker, for a test that does not start it. */
@@ -35,22 +51,14 @@ public final class TestBroker implements AutoCloseable {
         properties.put("node.id", "1");
         properties.put("controller.quorum.voters", "1@localhost:0");
         properties.put("controller.listener.names", "CONTROLLER");
-        properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         properties.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
-        properties.put("admin.listeners", "");
         properties.put("log.dirs", logDir.toString());
-        properties.put("offsets.topic.replication.factor", "1");
-        properties.put("offsets.topic.num.partitions", "3");
-        properties.put("transaction.state.log.replication.factor", "1");
-        properties.put("transaction.state.log.min.isr", "1");
-        properties.put("transaction.state.log.num.partitions", "3");
-        properties.put("share.coordinator.state.topic.num.partitions", "3");
-        properties.put("group.initial.rebalance.delay.ms", "0");
+        properties.putAll(DEFAULTS);
         properties.putAll(overrides);
         return BrokerConfig.of(properties);
     }
 
-    private static void isUseless() {
+    static void isUseless() {
         throw new AssertionError("The node cannot go on; its log has the reason");
     }
 

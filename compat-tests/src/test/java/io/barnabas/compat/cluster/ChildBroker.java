@@ -10,22 +10,19 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
-import io.barnabas.harness.FreePorts;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.harness.TestProcesses;
 
 /**
@@ -49,10 +46,10 @@ public final class ChildBroker implements AutoCloseable {
     private final Path home;
     private final Map<String, String> properties = new LinkedHashMap<>();
     private final List<String> jvmOptions;
+    private final ClusterPlan plan;
+    private final int id;
     private final int port;
     private final int controllerPort;
-    /** By name. */
-    private final Map<String, InetSocketAddress> listeners = new LinkedHashMap<>();
 
     private final List<String> launcher = new ArrayList<>();
     private boolean keepsLog;
@@ -70,16 +67,9 @@ public final class ChildBroker implements AutoCloseable {
      */
     public ChildBroker(Product product, Path home, Map<String, String> overrides, List<String> jvmOptions)
             throws IOException {
-        this(product, home, jvmOptions);
-        properties.put("process.roles", "broker,controller");
-        properties.put("node.id", "1");
-        properties.put("controller.quorum.voters", "1@127.0.0.1:" + controllerPort);
-        properties.put("listeners", "PLAINTEXT://127.0.0.1:" + port + ",CONTROLLER://127.0.0.1:" + controllerPort);
-        properties.put("advertised.listeners", "PLAINTEXT://127.0.0.1:" + port);
-        properties.put("controller.listener.names", "CONTROLLER");
-        properties.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
-        properties.put("inter.broker.listener.name", "PLAINTEXT");
-        properties.put("log.dirs", home.resolve("data").toString());
+        this(product, home, jvmOptions, new ClusterPlan(home), 1);
+        plan.combined(id).disks("data").listener("PLAINTEXT", "PLAINTEXT").advertised();
+        properties.putAll(plan.settings(id));
         properties.putAll(FOR_ONE_BROKER);
         properties.putAll(product.properties());
         properties.putAll(overrides);
@@ -87,24 +77,25 @@ public final class ChildBroker implements AutoCloseable {
         product.format(configFile(), dataDirs());
     }
 
-    private ChildBroker(Product product, Path home, List<String> jvmOptions) throws IOException {
+    private ChildBroker(Product product, Path home, List<String> jvmOptions, ClusterPlan plan, int id)
+            throws IOException {
         this.product = product;
         this.home = Files.createDirectories(home);
         this.jvmOptions = new ArrayList<>(jvmOptions);
-        var ports = FreePorts.take(2);
-        port = ports.get(0);
-        controllerPort = ports.get(1);
-        listeners.put("PLAINTEXT", InetSocketAddress.createUnresolved("127.0.0.1", port));
-        listeners.put("CONTROLLER", InetSocketAddress.createUnresolved("127.0.0.1", controllerPort));
+        this.plan = plan;
+        this.id = id;
+        port = plan.brokerPort(id);
+        controllerPort = plan.controllerPort(id);
     }
 
     private ChildBroker(ChildBroker before, Product product) throws IOException {
         this.product = product;
         home = before.home;
         jvmOptions = before.jvmOptions;
+        plan = before.plan;
+        id = before.id;
         port = before.port;
         controllerPort = before.controllerPort;
-        listeners.putAll(before.listeners);
         properties.putAll(before.properties);
         properties.putAll(product.properties());
         writeConfigFile();
@@ -115,7 +106,7 @@ public final class ChildBroker implements AutoCloseable {
      * {@code CONTROLLER_PORT} in it are replaced by ports, and {@code DATA} by a folder.
      */
     public static ChildBroker configured(Product product, Path home, Properties configuration) throws IOException {
-        var broker = new ChildBroker(product, home, FOR_LITTLE_WORK);
+        var broker = new ChildBroker(product, home, FOR_LITTLE_WORK, new ClusterPlan(home), 1);
         for (var key : configuration.stringPropertyNames()) {
             var value = configuration
                     .getProperty(key)
@@ -165,66 +156,42 @@ public final class ChildBroker implements AutoCloseable {
     public static List<ChildBroker> unformatted(
             Product product, Path home, List<Role> roles, Map<String, String> overrides, List<String> jvmOptions)
             throws IOException {
-        var cluster = new ArrayList<ChildBroker>();
-        var voters = new ArrayList<String>();
+        return unformatted(
+                product,
+                home,
+                roles,
+                new ClusterPlan(home).set(product.properties()).set(overrides),
+                jvmOptions);
+    }
+
+    /** @param plan has the listeners and settings, and no nodes yet */
+    static List<ChildBroker> unformatted(
+            Product product, Path home, List<Role> roles, ClusterPlan plan, List<String> jvmOptions)
+            throws IOException {
+        plan.disks("node-{id}/data");
         for (int id = 1; id <= roles.size(); id++) {
-            var node = new ChildBroker(product, home.resolve("node-" + id), jvmOptions);
-            cluster.add(node);
-            if (roles.get(id - 1) != Role.BROKER) {
-                voters.add(id + "@127.0.0.1:" + node.controllerPort);
+            switch (roles.get(id - 1)) {
+                case BROKER -> plan.brokers(id);
+                case CONTROLLER -> plan.controllers(id);
+                case BOTH -> plan.combined(id);
             }
         }
-        for (int id = 1; id <= roles.size(); id++) {
-            var node = cluster.get(id - 1);
-            var role = roles.get(id - 1);
-            node.properties.put("process.roles", role.processRoles());
-            node.properties.put("node.id", Integer.toString(id));
-            node.properties.put("controller.quorum.voters", String.join(",", voters));
-            node.properties.put("listeners", role.listeners(node.port, node.controllerPort));
-            node.properties.put("controller.listener.names", "CONTROLLER");
-            node.properties.put("log.dirs", node.home.resolve("data").toString());
-            node.properties.putAll(product.properties());
-            node.configure(overrides);
-            if (role == Role.BROKER && roles.contains(Role.CONTROLLER)) {
+        var cluster = new ArrayList<ChildBroker>();
+        for (int id : plan.ids()) {
+            var node = new ChildBroker(product, home.resolve("node-" + id), jvmOptions, plan, id);
+            node.configure(plan.settings(id));
+            cluster.add(node);
+        }
+        for (var node : cluster) {
+            if (!plan.isController(node.id) && roles.contains(Role.CONTROLLER)) {
                 node.controller = cluster.get(roles.indexOf(Role.CONTROLLER));
             }
         }
         return cluster;
     }
 
-    /** Adds listeners with free ports, or gives an existing one another protocol. */
-    void listen(List<Extras.Listener> extra, boolean namesInterBrokerListener) {
-        if (extra.isEmpty()) {
-            return;
-        }
-        var protocols = new LinkedHashMap<>(Map.of("PLAINTEXT", "PLAINTEXT", "CONTROLLER", "PLAINTEXT"));
-        for (var listener : extra) {
-            var name = listener.name();
-            protocols.put(name, listener.protocol());
-            boolean isNew = !listeners.containsKey(name);
-            int number = isNew ? FreePorts.take(1).get(0) : port(name);
-            listeners.put(name, InetSocketAddress.createUnresolved(listener.host(), number));
-            if (isNew && isBroker()) {
-                properties.merge("listeners", "," + name + "://127.0.0.1:" + number, String::concat);
-            }
-        }
-        properties.put("listener.security.protocol.map", join(protocols.keySet(), n -> n + ":" + protocols.get(n)));
-        if (isBroker()) {
-            var ofBroker = new ArrayList<>(listeners.keySet());
-            ofBroker.remove("CONTROLLER");
-            properties.put("advertised.listeners", join(ofBroker, name -> name + "://" + bootstrapServers(name)));
-            if (namesInterBrokerListener) {
-                properties.put("inter.broker.listener.name", "PLAINTEXT");
-            }
-        }
-    }
-
-    private static String join(Collection<String> names, UnaryOperator<String> entry) {
-        return names.stream().map(entry).collect(Collectors.joining(","));
-    }
-
     private boolean isBroker() {
-        return !Role.CONTROLLER.processRoles().equals(properties.get("process.roles"));
+        return !"controller".equals(properties.get("process.roles"));
     }
 
     /** Changes the configuration, from the next start on. */
@@ -285,7 +252,7 @@ public final class ChildBroker implements AutoCloseable {
 
     /** The port of one of the listeners of {@link Extras}. */
     public int port(String listener) {
-        return listeners.get(listener).getPort();
+        return plan.port(id, listener);
     }
 
     /** The port of the controller listener; that of the first separate controller if this node is only a broker. */
@@ -299,7 +266,7 @@ public final class ChildBroker implements AutoCloseable {
 
     /** The address of one of the listeners of {@link Extras}. */
     public String bootstrapServers(String listener) {
-        return listeners.get(listener).getHostString() + ":" + port(listener);
+        return plan.address(id, listener);
     }
 
     /** The first data directory. */

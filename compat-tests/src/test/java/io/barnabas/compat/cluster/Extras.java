@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.testing.ClusterPlan;
+
 /**
  * What a secured cluster needs besides settings: listeners on free ports, options of the JVM, and first users.
  *
@@ -59,15 +61,16 @@ public record Extras(List<Listener> listeners, List<String> jvmOptions, List<Str
             throws IOException {
         var options = Stream.concat(ChildBroker.FOR_LITTLE_WORK.stream(), jvmOptions.stream())
                 .toList();
-        var nodes = ChildBroker.unformatted(product, home, roles, Map.of(), options);
-        boolean hasOneBroker =
-                roles.stream().filter(role -> role != Role.CONTROLLER).count() == 1;
-        for (var node : nodes) {
-            node.configure(hasOneBroker ? ChildBroker.FOR_ONE_BROKER : Map.of());
-            node.listen(listeners, !settings.containsKey("security.inter.broker.protocol"));
-            node.configure(settings);
+        var plan = new ClusterPlan(home).set(product.properties());
+        if (roles.stream().filter(role -> role != Role.CONTROLLER).count() == 1) {
+            plan.set(ChildBroker.FOR_ONE_BROKER);
         }
-        return nodes;
+        for (var listener : listeners) {
+            plan.listener(listener.name(), listener.protocol())
+                    .host(listener.name(), listener.host())
+                    .advertised();
+        }
+        return ChildBroker.unformatted(product, home, roles, plan.set(settings), options);
     }
 
     private static <T> List<T> plus(List<T> list, T last) {

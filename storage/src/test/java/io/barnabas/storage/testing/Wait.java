@@ -9,11 +9,17 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Awaitility as the tests of all modules need it. */
 public final class Wait {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE_WITH_NODES = Duration.ofSeconds(90);
 
     private Wait() {}
 
     public static void until(Callable<Boolean> condition) {
         until("the condition holds", PATIENCE, condition);
+    }
+
+    /** Waits long enough for whole nodes on a busy machine. */
+    public static void await(String what, Callable<Boolean> condition) {
+        until(what, PATIENCE_WITH_NODES, condition);
     }
 
     /** Polls on the caller's thread, because conditions use clients that only one thread may use. */

@@ -17,8 +17,10 @@ import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
@@ -45,7 +47,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(600)
 @Tag("suite-security")
 class SecuredClusterIT {
-    private static final String BOTH = "broker,controller";
     private static final String SCRAM = "SCRAM-SHA-512";
     private static final int SESSION_MS = 3_000;
 
@@ -53,7 +54,8 @@ class SecuredClusterIT {
     Path home;
 
     private TestAuthority authority;
-    private SecuredNodes nodes;
+    private ClusterPlan plan;
+    private TestCluster nodes;
 
     @BeforeEach
     void createAuthority() {
@@ -67,7 +69,7 @@ class SecuredClusterIT {
 
     @Test
     void withMutualTlsTheClusterOutlivesItsActiveController() throws Exception {
-        withCertificates(BOTH, BOTH, BOTH);
+        withCertificates(new ClusterPlan(home).combined(1, 2, 3));
         nodes.startAll();
         var operator = client("SSL", authority.client("CN=operator").settings(Format.PEM));
         try (var admin = Admin.create(operator);
@@ -86,7 +88,7 @@ class SecuredClusterIT {
     @Test
     void withScramSessionsEndUnnoticedAndTheClusterOutlivesItsActiveController() throws Exception {
         withScram();
-        nodes.configure(Map.of("connections.max.reauth.ms", Integer.toString(SESSION_MS)));
+        plan.set("connections.max.reauth.ms", Integer.toString(SESSION_MS));
         nodes.startAll();
         var operator = scramClient();
         try (var admin = Admin.create(operator);
@@ -119,8 +121,8 @@ class SecuredClusterIT {
                     .all()
                     .get();
         }
-        for (int id : nodes.ids()) {
-            var file = Path.of(nodes.settings(id).get("log.dirs"), "__cluster_metadata-1", "users");
+        for (int id : plan.ids()) {
+            var file = nodes.directory(id).resolve("__cluster_metadata-1/users");
             Wait.until(() -> Files.readString(file, StandardCharsets.ISO_8859_1).contains("next"));
         }
         nodes.close();
@@ -136,7 +138,7 @@ class SecuredClusterIT {
     @Test
     void aControllerWithoutScramUsersDoesNotStart() throws Exception {
         withScram();
-        for (int id : nodes.ids()) {
+        for (int id : plan.ids()) {
             InitialUsers.write(nodes.config(id), List.of());
         }
         var why = assertThrows(ExecutionException.class, nodes::startAll).getMessage();
@@ -147,15 +149,15 @@ class SecuredClusterIT {
     @Test
     @Tag("long")
     void allCertificatesAndTheirAuthorityAreReplacedUnderLoad() throws Exception {
-        withCertificates("controller", "controller", "controller", "broker", "broker");
+        withCertificates(new ClusterPlan(home).controllers(1, 2, 3).brokers(4, 5));
         var next = new TestAuthority(home.resolve("stores"), "CN=Next authority");
         var keys = new HashMap<>(next.client("CN=operator").keys(Format.PEM));
         keys.putAll(authority.trust(Format.PEM, next));
         var operator = client("SSL", keys);
         var expiry = Instant.now().plusSeconds(60);
-        for (int id : nodes.ids()) {
-            nodes.settings(id).putAll(authority.validUntil("CN=node", expiry).keys(Format.PEM));
-            nodes.settings(id).putAll(authority.trust(Format.PEM, next));
+        for (int id : plan.ids()) {
+            plan.setOn(id, authority.validUntil("CN=node", expiry).keys(Format.PEM));
+            plan.setOn(id, authority.trust(Format.PEM, next));
         }
         nodes.startAll();
         try (var admin = Admin.create(operator);
@@ -167,7 +169,7 @@ class SecuredClusterIT {
             while (Instant.now().isBefore(expiry)) {
                 load.awaitProgress();
             }
-            for (int id : nodes.ids()) {
+            for (int id : plan.ids()) {
                 nodes.stop(id);
                 nodes.startAll();
                 awaitInSync(admin, 2);
@@ -181,11 +183,9 @@ class SecuredClusterIT {
     private void replace(String key, Map<String, String> by) throws IOException {
         try (var log = CapturedLog.of("io.barnabas.broker.network.tls")) {
             int listeners = 0;
-            for (int id : nodes.ids()) {
+            for (int id : plan.ids()) {
                 Files.copy(
-                        Path.of(by.get(key)),
-                        Path.of(nodes.settings(id).get(key)),
-                        StandardCopyOption.REPLACE_EXISTING);
+                        Path.of(by.get(key)), Path.of(plan.settings(id).get(key)), StandardCopyOption.REPLACE_EXISTING);
                 listeners += nodes.config(id).isBroker() ? 2 : 1;
             }
             int all = listeners;
@@ -196,33 +196,37 @@ class SecuredClusterIT {
         }
     }
 
-    private void withCertificates(String... roles) throws IOException {
-        nodes = new SecuredNodes(home, "SSL", "SSL", roles);
-        nodes.ids().forEach(id -> nodes.settings(id)
-                .putAll(authority.node("CN=node").settings(Format.PEM)));
-        nodes.configure(Map.of("ssl.client.auth", "required", "super.users", "User:CN=node;User:CN=operator"));
+    private void secure(ClusterPlan roles, String protocol) throws IOException {
+        plan = roles.interBrokerListener("INTERNAL", protocol).listener(ClusterPlan.CONTROLLER, protocol);
+        nodes = new TestCluster(plan);
+    }
+
+    private void withCertificates(ClusterPlan roles) throws IOException {
+        secure(roles, "SSL");
+        plan.ids().forEach(id -> plan.setOn(id, authority.node("CN=node").settings(Format.PEM)));
+        plan.set("ssl.client.auth", "required").acls("CN=node", "CN=operator");
     }
 
     private void withScram() throws IOException {
-        nodes = new SecuredNodes(home, "SASL_SSL", "SASL_SSL", BOTH, BOTH, BOTH);
-        nodes.configure(authority.node("CN=node").settings(Format.PEM));
-        nodes.configure(Map.of(
+        secure(new ClusterPlan(home).combined(1, 2, 3), "SASL_SSL");
+        plan.acls("node", "next", "operator");
+        plan.set(authority.node("CN=node").settings(Format.PEM));
+        plan.set(Map.of(
                 "sasl.enabled.mechanisms", SCRAM,
                 "sasl.mechanism.inter.broker.protocol", SCRAM,
-                "sasl.mechanism.controller.protocol", SCRAM,
-                "super.users", "User:node;User:next;User:operator"));
+                "sasl.mechanism.controller.protocol", SCRAM));
         logInAs("node");
         var users = List.of(
                 ScramRecords.of(ScramAlgorithm.SHA_512, "node", "node"),
                 ScramRecords.of(ScramAlgorithm.SHA_512, "operator", "operator"));
-        for (int id : nodes.ids()) {
+        for (int id : plan.ids()) {
             InitialUsers.write(nodes.config(id), users);
         }
     }
 
     private void logInAs(String user) {
         for (var listener : List.of("internal", "controller")) {
-            nodes.configure(Map.of("listener.name." + listener + ".scram-sha-512.sasl.jaas.config", jaas(user)));
+            plan.set("listener.name." + listener + ".scram-sha-512.sasl.jaas.config", jaas(user));
         }
     }
 
@@ -239,7 +243,7 @@ class SecuredClusterIT {
 
     private Map<String, Object> client(String protocol, Map<String, String> stores) {
         var settings = new HashMap<String, Object>(stores);
-        settings.put("bootstrap.servers", nodes.bootstrapServers());
+        settings.put("bootstrap.servers", plan.bootstrapServers());
         settings.put("security.protocol", protocol);
         return settings;
     }

@@ -15,10 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestAuthority.Issued;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +51,7 @@ class RenewalUnderLoadIT {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicInteger rounds = new AtomicInteger();
     private Path folder;
-    private TestNodes nodes;
+    private ClusterPlan plan;
     private Map<String, String> client;
     private FutureTask<Void> load;
 
@@ -62,16 +64,11 @@ class RenewalUnderLoadIT {
         var oldKeys = write("old.pem", old.node("CN=node"));
         client = new HashMap<>(old.client("CN=app").keys(Format.INLINE));
         client.putAll(old.trust(Format.INLINE, next));
+        plan = plan(oldKeys, trust);
         try (var log = CapturedLog.of("io.barnabas.broker.network.tls");
                 var pages = new AdminPages();
-                var cluster = new TestNodes(folder, 3)) {
-            nodes = cluster;
-            for (int id = 1; id <= 3; id++) {
-                start(id, oldKeys, trust);
-            }
-            for (int id = 1; id <= 3; id++) {
-                nodes.node(id);
-            }
+                var nodes = new TestCluster(plan)) {
+            nodes.startAll();
             createTopic("load");
             startLoad();
 
@@ -89,8 +86,8 @@ class RenewalUnderLoadIT {
             stopped.set(true);
             load.get();
 
-            assertEquals(last.certificate(), TlsClient.certificate(nodes.controllerPort(CONTROLLER), client));
-            assertEquals(last.certificate(), TlsClient.certificate(nodes.brokerPort(2), client));
+            assertEquals(last.certificate(), TlsClient.certificate(plan.controllerPort(CONTROLLER), client));
+            assertEquals(last.certificate(), TlsClient.certificate(plan.brokerPort(2), client));
             var gauge = "barnabas_tls_certificate_expiry_timestamp_seconds{listener=\"PLAINTEXT\",} ";
             var metrics = pages.get("/metrics").body();
             assertTrue(metrics.contains(gauge + (double) end.getEpochSecond()), metrics);
@@ -102,8 +99,7 @@ class RenewalUnderLoadIT {
             // Broker 2 must connect anew to nodes that have never known the old authority.
             for (int id : List.of(3, CONTROLLER)) {
                 nodes.stop(id);
-                start(id, nextKeys, trust);
-                nodes.node(id);
+                nodes.start(id, Map.of("ssl.keystore.location", nextKeys.toString()));
             }
             createTopic("after");
             try (var producer = producer(Integer.MAX_VALUE)) {
@@ -124,24 +120,18 @@ class RenewalUnderLoadIT {
                 Files.writeString(folder.resolve("new"), text), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void start(int id, Path keys, Path trust) throws IOException {
-        var settings = new HashMap<>(Map.of(
-                "controller.quorum.voters", nodes.voters(CONTROLLER),
-                "listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL",
-                "inter.broker.listener.name", "PLAINTEXT",
-                "admin.listeners", id == 2 ? AdminPages.ANY_PORT : "",
-                "ssl.client.auth", "required",
-                "ssl.keystore.type", "PEM",
-                "ssl.keystore.location", keys.toString(),
-                "ssl.truststore.type", "PEM",
-                "ssl.truststore.location", trust.toString()));
-        settings.put("process.roles", id == CONTROLLER ? "controller" : "broker");
-        settings.put(
-                "listeners",
-                id == CONTROLLER
-                        ? "CONTROLLER://127.0.0.1:" + nodes.controllerPort(id)
-                        : "PLAINTEXT://127.0.0.1:" + nodes.brokerPort(id));
-        nodes.start(id, settings);
+    private ClusterPlan plan(Path keys, Path trust) {
+        return new ClusterPlan(folder)
+                .controllers(CONTROLLER)
+                .brokers(2, 3)
+                .interBrokerListener("PLAINTEXT", "SSL")
+                .listener("CONTROLLER", "SSL")
+                .set("ssl.client.auth", "required")
+                .set("ssl.keystore.type", "PEM")
+                .set("ssl.keystore.location", keys.toString())
+                .set("ssl.truststore.type", "PEM")
+                .set("ssl.truststore.location", trust.toString())
+                .setOn(2, Map.of("admin.listeners", AdminPages.ANY_PORT));
     }
 
     private Map<String, Object> clientOf(String bootstrapKey, int port) {
@@ -152,14 +142,13 @@ class RenewalUnderLoadIT {
     }
 
     private Map<String, Object> clientOfBrokers() {
-        return clientOf("bootstrap.servers", nodes.brokerPort(2));
+        return clientOf("bootstrap.servers", plan.brokerPort(2));
     }
 
     /** Each broker leads one partition, and a record needs both. */
     private void createTopic(String name) throws Exception {
         try (var admin = Admin.create(clientOfBrokers())) {
-            TestNodes.await(
-                    "both brokers", () -> admin.describeCluster().nodes().get().size() == BROKERS.size());
+            await("both brokers", () -> admin.describeCluster().nodes().get().size() == BROKERS.size());
             var topic = new NewTopic(name, Map.of(0, List.of(2, 3), 1, List.of(3, 2)))
                     .configs(Map.of("min.insync.replicas", "2"));
             admin.createTopics(List.of(topic)).all().get();
@@ -187,7 +176,7 @@ class RenewalUnderLoadIT {
             try (var producer = producer(0)) {
                 while (!stopped.get()) {
                     produce(producer, "load");
-                    TlsClient.certificate(nodes.brokerPort(BROKERS.get(rounds.get() % BROKERS.size())), client);
+                    TlsClient.certificate(plan.brokerPort(BROKERS.get(rounds.get() % BROKERS.size())), client);
                     rounds.incrementAndGet();
                 }
             }
@@ -198,7 +187,7 @@ class RenewalUnderLoadIT {
 
     private void setKeystores(Path file) throws Exception {
         try (var ofBrokers = Admin.create(clientOfBrokers());
-                var ofController = Admin.create(clientOf("bootstrap.controllers", nodes.controllerPort(CONTROLLER)))) {
+                var ofController = Admin.create(clientOf("bootstrap.controllers", plan.controllerPort(CONTROLLER)))) {
             setKeystore(ofController, CONTROLLER, file, "controller");
             for (int id : BROKERS) {
                 setKeystore(ofBrokers, id, file, "controller", "plaintext");
@@ -218,8 +207,8 @@ class RenewalUnderLoadIT {
 
     /** Also waits for the load to get through with the new contexts. */
     private void awaitRenewals(CapturedLog log, int steps) throws Exception {
-        TestNodes.await("renewal " + steps, () -> log.lines("now uses").size() == steps * CONTEXTS);
+        await("renewal " + steps, () -> log.lines("now uses").size() == steps * CONTEXTS);
         int before = rounds.get();
-        TestNodes.await("the load", () -> load.isDone() || rounds.get() > before + BROKERS.size());
+        await("the load", () -> load.isDone() || rounds.get() > before + BROKERS.size());
     }
 }

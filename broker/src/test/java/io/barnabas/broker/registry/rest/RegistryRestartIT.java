@@ -17,13 +17,13 @@ import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.registry.state.JsonFields;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.schema.SchemaTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The routes on a real broker, whose second life knows only what {@code _schemas} holds. */
@@ -56,7 +56,7 @@ class RegistryRestartIT {
         var request = new MetadataRequest().allowAutoTopicCreation(true).topics(topics.toList());
         try (var broker = TestBroker.start(dir, KEYS);
                 var client = new RawClient(broker.port())) {
-            TestNodes.await("the later topic", () -> client.call(request, 12, MetadataResponse.class).topics().stream()
+            await("the later topic", () -> client.call(request, 12, MetadataResponse.class).topics().stream()
                     .anyMatch(topic -> topic.name().equals("later") && topic.errorCode() == 0));
             assertEquals(1, register(broker, 0).get());
         }

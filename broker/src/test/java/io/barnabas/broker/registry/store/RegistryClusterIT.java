@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.SchemaTopicRequest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,16 +45,12 @@ class RegistryClusterIT {
 
     @Test
     void twoRegistriesShareTheLogOfAThirdBroker(@TempDir Path home) throws Exception {
-        try (var nodes = new TestNodes(home, 3)) {
-            for (int id = 1; id <= 3; id++) {
-                nodes.start(
-                        id,
-                        Map.of(
-                                "controller.quorum.voters",
-                                nodes.voters(1, 2, 3),
-                                "schema.registry.listeners",
-                                id == 1 ? "" : "http://127.0.0.1:0"));
-            }
+        var plan = new ClusterPlan(home)
+                .combined(1, 2, 3)
+                .set("schema.registry.listeners", "http://127.0.0.1:0")
+                .setOn(1, Map.of("schema.registry.listeners", ""));
+        try (var nodes = new TestCluster(plan)) {
+            nodes.startAll();
             var urls = List.of(
                     nodes.node(2).broker().schemaRegistryUrl(),
                     nodes.node(3).broker().schemaRegistryUrl());
@@ -90,7 +88,7 @@ class RegistryClusterIT {
         try (var client = new RawClient(first.port())) {
             client.call(
                     new CreateTopicsRequest().timeoutMs(60_000).topics(List.of(topic)), 7, CreateTopicsResponse.class);
-            TestNodes.await("the take-over", () -> client.call(takeOver, 0, SchemaTopicResponse.class)
+            await("the take-over", () -> client.call(takeOver, 0, SchemaTopicResponse.class)
                     .ours());
         }
     }

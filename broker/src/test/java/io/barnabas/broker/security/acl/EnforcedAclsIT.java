@@ -26,6 +26,7 @@ import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.protocol.ErrorCode;
@@ -111,8 +112,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.security.acl.GuardedNodes.ADMIN;
-import static io.barnabas.broker.security.acl.GuardedNodes.SECRET;
+import static io.barnabas.broker.security.acl.PlainUsers.ADMIN;
+import static io.barnabas.broker.security.acl.PlainUsers.SECRET;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -135,10 +136,11 @@ class EnforcedAclsIT {
     private static final int UNKNOWN_NODE = 77;
     private static final short REFUSED = ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
 
-    private static GuardedNodes nodes;
+    private static ClusterPlan plan;
+    private static TestCluster nodes;
 
     @BeforeAll
-    static void start(@TempDir Path home) throws IOException {
+    static void start(@TempDir Path home) throws Exception {
         var secrets = Stream.of(
                         "ssl.key.password",
                         "ssl.keystore.key",
@@ -173,7 +175,8 @@ class EnforcedAclsIT {
         var settings = new HashMap<>(secrets);
         settings.put("schema.registry.listeners", "http://127.0.0.1:0");
         settings.put("test.faults.enable", "true");
-        nodes = new GuardedNodes(home, users, settings);
+        plan = PlainUsers.plan(home, users).set(settings);
+        nodes = new TestCluster(plan);
         nodes.startAll();
         for (var name : List.of(TOPIC, HIDDEN)) {
             var topic = new CreateTopicsRequest.CreatableTopic()
@@ -194,13 +197,13 @@ class EnforcedAclsIT {
     /** Asks the broker of node 1. */
     @SuppressWarnings("TypeParameterUnusedInFormals")
     private static <R extends ApiMessage> R ask(String user, ApiMessage request, int version) throws IOException {
-        return ask(user, nodes.brokerPort(1), request, version);
+        return ask(user, plan.brokerPort(1), request, version);
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <R extends ApiMessage> R ask(String user, int port, ApiMessage request, int version)
             throws IOException {
-        try (var client = GuardedNodes.logIn(user, port)) {
+        try (var client = PlainUsers.logIn(user, port)) {
             return (R) client.call(request, version, ApiMessage.class);
         }
     }
@@ -271,14 +274,14 @@ class EnforcedAclsIT {
 
     private static Set<String> reported(String user) throws IOException {
         var found = new HashSet<String>();
-        for (int id : GuardedNodes.IDS) {
-            NodeReportResponse report = ask(user, nodes.brokerPort(id), new NodeReportRequest().maxRebalances(100), 0);
+        for (int id : plan.ids()) {
+            NodeReportResponse report = ask(user, plan.brokerPort(id), new NodeReportRequest().maxRebalances(100), 0);
             assertEquals(0, report.errorCode());
             report.topics().forEach(topic -> found.add("topic " + topic.name()));
             report.rebalances().forEach(rebalance -> found.add("group " + rebalance.groupId()));
             report.produceTimes().stream().filter(count -> count > 0).forEach(count -> found.add("times"));
 
-            report = ask(user, nodes.brokerPort(id), new NodeReportRequest().onlyHealth(true), 0);
+            report = ask(user, plan.brokerPort(id), new NodeReportRequest().onlyHealth(true), 0);
             if (!report.health().equals(new NodeHealth())) {
                 found.add("health");
             }
@@ -287,7 +290,7 @@ class EnforcedAclsIT {
                             .groupId(group)
                             .topicName(topic)
                             .partitions(List.of(0))));
-            report = ask(user, nodes.brokerPort(id), new NodeReportRequest().onlyOffsetTimes(queries.toList()), 0);
+            report = ask(user, plan.brokerPort(id), new NodeReportRequest().onlyOffsetTimes(queries.toList()), 0);
             report.offsetTimes().forEach(times -> found.add("offsets " + times.groupId() + " " + times.topicName()));
         }
         return found;
@@ -348,7 +351,7 @@ class EnforcedAclsIT {
 
     private static ErrorCode forward(ForwardToControllerRequest envelope) throws IOException {
         int leader = quorum().leaderId();
-        ForwardToControllerResponse response = ask(ADMIN, nodes.controllerPort(leader), envelope, 0);
+        ForwardToControllerResponse response = ask(ADMIN, plan.controllerPort(leader), envelope, 0);
         if (response.errorCode() != 0) {
             return ErrorCode.of(response.errorCode());
         }
@@ -371,11 +374,11 @@ class EnforcedAclsIT {
         allow("creator", AclOperation.DESCRIBE, ResourceType.TOPIC, "automatic");
         var request =
                 new MetadataRequest().topics(List.of(new MetadataRequest.MetadataRequestTopic().name("automatic")));
-        int remote = quorum().leaderId() % GuardedNodes.IDS.size() + 1;
+        int remote = quorum().leaderId() % plan.ids().size() + 1;
         Logging.setLevel(AuditLog.NAME, Level.FINE);
         try (var log = CapturedLog.of(AuditLog.NAME)) {
             Wait.until("the topic", PATIENCE, () -> {
-                MetadataResponse response = ask("creator", nodes.brokerPort(remote), request, 12);
+                MetadataResponse response = ask("creator", plan.brokerPort(remote), request, 12);
                 return response.topics().get(0).errorCode() == 0;
             });
             assertFalse(log.lines(
@@ -415,7 +418,7 @@ class EnforcedAclsIT {
                         .resourceName(name)
                         .configurationKeys(null)));
         answers.add(ask(ADMIN, describe, 4));
-        answers.add(ask(ADMIN, nodes.controllerPort(1), describe, 4));
+        answers.add(ask(ADMIN, plan.controllerPort(1), describe, 4));
         // toString would hide the values, so this looks at the bytes.
         var bytes = new WireWriter();
         answers.forEach(answer ->
@@ -455,7 +458,7 @@ class EnforcedAclsIT {
     @Test
     @Order(1)
     void emptyRequestsDoNotHarmAController() throws IOException {
-        int port = nodes.controllerPort(quorum().leaderId());
+        int port = plan.controllerPort(quorum().leaderId());
         try (var failures = CapturedLog.of(FailureLog.class.getName())) {
             for (var request : List.of(
                     new FetchSnapshotRequest(),
@@ -463,7 +466,7 @@ class EnforcedAclsIT {
                     new VoteRequest(),
                     new BeginQuorumEpochRequest(),
                     new EndQuorumEpochRequest())) {
-                try (var client = GuardedNodes.logIn(ADMIN, port)) {
+                try (var client = PlainUsers.logIn(ADMIN, port)) {
                     client.send(
                             request, ApiKey.of(request.apiKey()).orElseThrow().highestVersion());
                     assertTrue(client.isClosedByBroker());
@@ -483,14 +486,14 @@ class EnforcedAclsIT {
 
     @Test
     @Order(2)
-    void aNodeDoesNotDecideByTheAclsThatItHadWhenItStopped() throws IOException {
+    void aNodeDoesNotDecideByTheAclsThatItHadWhenItStopped() throws Exception {
         var describe = new DescribeAclsRequest()
                 .resourceTypeFilter(ANY)
                 .patternTypeFilter(ANY)
                 .operation(ANY)
                 .permissionType(ANY);
         Callable<ErrorCode> ofController = () ->
-                ErrorCode.of(EnforcedAclsIT.<DescribeAclsResponse>ask("former", nodes.controllerPort(3), describe, 3)
+                ErrorCode.of(EnforcedAclsIT.<DescribeAclsResponse>ask("former", plan.controllerPort(3), describe, 3)
                         .errorCode());
         allow("former", AclOperation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
         Wait.until("node 3 has the ACL", PATIENCE, () -> ofController.call() == ErrorCode.NONE);
@@ -516,7 +519,7 @@ class EnforcedAclsIT {
                 List.of(ErrorCode.UNKNOWN_SERVER_ERROR, ErrorCode.CLUSTER_AUTHORIZATION_FAILED), List.copyOf(seen));
         assertEquals(
                 REFUSED,
-                EnforcedAclsIT.<DescribeAclsResponse>ask("former", nodes.brokerPort(3), describe, 3)
+                EnforcedAclsIT.<DescribeAclsResponse>ask("former", plan.brokerPort(3), describe, 3)
                         .errorCode());
     }
 
@@ -531,7 +534,7 @@ class EnforcedAclsIT {
         allow("mover", AclOperation.ALTER, ResourceType.CLUSTER, CLUSTER);
         // There is no mirror, so this changes nothing.
         var finish = new AlterMirrorRequest().action(MirrorAction.FINISH.code());
-        for (int port : List.of(nodes.brokerPort(1), nodes.controllerPort(1))) {
+        for (int port : List.of(plan.brokerPort(1), plan.controllerPort(1))) {
             for (var user : List.of("nobody", "bystander", "mover")) {
                 AlterMirrorResponse response = ask(user, port, finish, 0);
                 assertEquals(!user.equals("mover"), response.errorCode() == REFUSED, user + ": " + response);
@@ -600,8 +603,8 @@ class EnforcedAclsIT {
                             || request instanceof ReadSchemaLogRequest
                             || request instanceof ReadReplicaRangeRequest
                             || request instanceof AppendSchemaLogRequest
-                    ? nodes.brokerPort(1)
-                    : nodes.controllerPort(1);
+                    ? plan.brokerPort(1)
+                    : plan.controllerPort(1);
             for (var user : List.of("nobody", "operator", "node")) {
                 var response = ask(user, port, request, 0).toString();
                 assertEquals(!user.equals("node"), response.contains("errorCode=" + REFUSED), user + ": " + response);
@@ -614,7 +617,7 @@ class EnforcedAclsIT {
     void moveJobsNeedThePermissionsOfReassignments() throws IOException {
         allow("onlooker", AclOperation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
         allow("mover", AclOperation.ALTER, ResourceType.CLUSTER, CLUSTER);
-        for (int port : List.of(nodes.brokerPort(1), nodes.controllerPort(1))) {
+        for (int port : List.of(plan.brokerPort(1), plan.controllerPort(1))) {
             for (var user : List.of("nobody", "onlooker", "mover")) {
                 var altered = ask(user, port, new AlterMoveJobRequest(), 0).toString();
                 assertEquals(!user.equals("mover"), altered.contains("errorCode=" + REFUSED), user + altered);
@@ -639,7 +642,7 @@ class EnforcedAclsIT {
         allow("restorer", AclOperation.ALTER, ResourceType.CLUSTER, CLUSTER);
         for (var user : List.of("nobody", "watcher", "restorer")) {
             for (var request : ofAdministrators) {
-                var response = ask(user, nodes.brokerPort(1), request, 0).toString();
+                var response = ask(user, plan.brokerPort(1), request, 0).toString();
                 assertEquals(!user.equals("restorer"), response.contains("errorCode=" + REFUSED), user + response);
             }
         }
@@ -670,7 +673,7 @@ class EnforcedAclsIT {
     void everyBrokerAppliesTheCallersAclsToTheRegistry() throws Exception {
         allow("registrar", AclOperation.WRITE, ResourceType.TOPIC, TOPIC);
         var versions = "/subjects/" + TOPIC + "-value/versions";
-        for (int id : GuardedNodes.IDS) {
+        for (int id : plan.ids()) {
             var schema = "{\"schema\":\"{\\\"type\\\":\\\"int\\\",\\\"node\\\":" + id + "}\"}";
             assertEquals(
                     403, callRegistry("nobody", id, "POST", versions, schema).status());
@@ -698,7 +701,7 @@ class EnforcedAclsIT {
             String user, int node, String method, String target, String body) throws IOException {
         var request =
                 new SchemaRegistryCallRequest().method(method).target(target).body(body.getBytes(UTF_8));
-        return ask(user, nodes.brokerPort(node), request, 0);
+        return ask(user, plan.brokerPort(node), request, 0);
     }
 
     @Test

@@ -11,8 +11,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.testing.ClusterPlan;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsResponse;
@@ -63,14 +65,16 @@ class MisbehavingAuthorizerIT {
     @TempDir
     static Path moods;
 
-    private static GuardedNodes nodes;
+    private static ClusterPlan plan;
+    private static TestCluster nodes;
     private static Admin admin;
 
     @BeforeAll
     static void start(@TempDir Path home) throws Exception {
-        nodes = new GuardedNodes(home, List.of("ann", "bob"), MoodySettings.of(moods));
+        plan = PlainUsers.plan(home, List.of("ann", "bob")).set(MoodySettings.of(moods));
+        nodes = new TestCluster(plan);
         // The nodes are this user. They form their quorum and register although the plugin never answers for them.
-        Files.createFile(moods.resolve("block-" + GuardedNodes.ADMIN));
+        Files.createFile(moods.resolve("block-" + PlainUsers.ADMIN));
         nodes.startAll();
         admin = Admin.create(as("bob"));
         admin.createTopics(Stream.of("slow", "ordered", "thrown", "revoked", "replicated")
@@ -89,7 +93,7 @@ class MisbehavingAuthorizerIT {
     static void stop() {
         admin.close();
         nodes.close();
-        assertFalse(Files.exists(moods.resolve("blocked-" + GuardedNodes.ADMIN)), "A node has waited for the plugin");
+        assertFalse(Files.exists(moods.resolve("blocked-" + PlainUsers.ADMIN)), "A node has waited for the plugin");
         assertTrue(Files.exists(moods.resolve("closed")));
     }
 
@@ -112,7 +116,7 @@ class MisbehavingAuthorizerIT {
         try (var producer = new KafkaProducer<>(ofBob, new StringSerializer(), new StringSerializer());
                 var consumer = new KafkaConsumer<>(ofBob, new StringDeserializer(), new StringDeserializer())) {
             for (int i = 0; i < 40; i++) {
-                waiting.add(GuardedNodes.logIn("ann", nodes.brokerPort(1)));
+                waiting.add(PlainUsers.logIn("ann", plan.brokerPort(1)));
                 waiting.get(i).send(new MetadataRequest().topics(null), VERSION);
             }
             awaitFile(moods.resolve("blocked-ann"));
@@ -141,7 +145,7 @@ class MisbehavingAuthorizerIT {
         var topic = new ListOffsetsRequest.ListOffsetsTopic()
                 .name("thrown")
                 .partitions(List.of(new ListOffsetsRequest.ListOffsetsPartition().timestamp(-2)));
-        try (var node = GuardedNodes.logIn(GuardedNodes.ADMIN, nodes.brokerPort(1))) {
+        try (var node = PlainUsers.logIn(PlainUsers.ADMIN, plan.brokerPort(1))) {
             var response = node.call(
                     new ListOffsetsRequest().replicaId(2).topics(List.of(topic)), VERSION, ListOffsetsResponse.class);
             assertEquals(0, response.topics().get(0).partitions().get(0).offset());
@@ -151,7 +155,7 @@ class MisbehavingAuthorizerIT {
     @Test
     void laterAppendsDoNotOvertakeOneThatWaits() throws Exception {
         var block = Files.createFile(moods.resolve("block-slow"));
-        try (var client = GuardedNodes.logIn("ann", nodes.brokerPort(1));
+        try (var client = PlainUsers.logIn("ann", plan.brokerPort(1));
                 var other = producer("ann")) {
             var ids = new ArrayList<>(List.of(client.send(produce("ordered", "slow"), VERSION)));
             for (int i = 0; i < 300; i++) {
@@ -179,7 +183,7 @@ class MisbehavingAuthorizerIT {
         long offset = 0;
         for (var mood : List.of("throw-ann", "omit-ann")) {
             try (var producer = producer("ann");
-                    var client = GuardedNodes.logIn("ann", nodes.brokerPort(1))) {
+                    var client = PlainUsers.logIn("ann", plan.brokerPort(1))) {
                 assertEquals(++offset, write(producer, "thrown"));
                 var file = Files.createFile(moods.resolve(mood));
                 assertInstanceOf(
@@ -254,14 +258,14 @@ class MisbehavingAuthorizerIT {
     private static Map<String, Object> as(String user) {
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
-                "127.0.0.1:" + nodes.brokerPort(1),
+                "127.0.0.1:" + plan.brokerPort(1),
                 "security.protocol",
                 "SASL_PLAINTEXT",
                 "sasl.mechanism",
                 "PLAIN",
                 "sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required username=" + user + " password="
-                        + GuardedNodes.SECRET + ";"));
+                        + PlainUsers.SECRET + ";"));
     }
 
     private static KafkaProducer<String, String> producer(String user) {

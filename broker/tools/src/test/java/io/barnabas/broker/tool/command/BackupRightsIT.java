@@ -4,7 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.ClusterPlan;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.storage.testing.Wait;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.tier.TieredTopics.with;
 import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
 import static io.barnabas.broker.tool.command.BackedUpCluster.assertHas;
 import static io.barnabas.broker.tool.command.BackedUpCluster.numbers;
@@ -36,15 +36,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 class BackupRightsIT {
     private static final int GROUPS = 6;
 
-    private final TestNodes nodes;
+    private final TestCluster nodes;
     private final TieredTopics topics;
 
     BackupRightsIT(@TempDir Path home) throws Exception {
-        nodes = new TestNodes(home, 3);
         var settings = TieredTopics.brokerSettings(
                 BackedUpCluster.store(home),
-                "controller.quorum.voters",
-                nodes.voters(1),
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "allow.everyone.if.no.acl.found",
@@ -55,18 +52,9 @@ class BackupRightsIT {
                 "0",
                 "remote.sweep.delay.ms",
                 "3600000");
-        nodes.start(1, settings);
-        nodes.node(1);
-        for (int id = 2; id <= 3; id++) {
-            nodes.start(
-                    id,
-                    with(
-                            settings,
-                            "process.roles",
-                            "broker",
-                            "listeners",
-                            "PLAINTEXT://127.0.0.1:" + nodes.brokerPort(id)));
-            nodes.node(id);
+        nodes = new TestCluster(new ClusterPlan(home).combined(1).brokers(2, 3).set(settings));
+        for (int id = 1; id <= 3; id++) {
+            nodes.start(id);
         }
         topics = new TieredTopics(nodes.node(1).bootstrapServers());
         topics.create(new NewTopic("orders", 3, (short) 3).configs(TIERED));
@@ -86,7 +74,7 @@ class BackupRightsIT {
     }
 
     private Answer run(String command) {
-        return new Running("127.0.0.1:" + nodes.brokerPort(1), "", command).answer();
+        return new Running("127.0.0.1:" + nodes.plan().brokerPort(1), "", command).answer();
     }
 
     private static AclBinding acl(ResourceType type, AclOperation operation, AclPermissionType permission) {

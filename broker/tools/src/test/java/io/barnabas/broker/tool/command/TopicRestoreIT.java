@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -13,7 +12,8 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.history.HistoryCheck;
-import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.testing.ClusterPlan;
+import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tier.TieredTopics;
 import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.broker.tool.restore.StrayReplica;
@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,13 +47,13 @@ class TopicRestoreIT {
     private static final String METADATA = "__cluster_metadata-1";
 
     private final Path home;
-    private final TestNodes nodes;
-    private final Map<String, String> settings = new HashMap<>();
-    private int[] ids;
+    private final ClusterPlan plan;
+    private final TestCluster nodes;
 
     TopicRestoreIT(@TempDir Path home) throws Exception {
         this.home = home;
-        nodes = new TestNodes(home, 3);
+        plan = new ClusterPlan(home);
+        nodes = new TestCluster(plan);
     }
 
     @AfterEach
@@ -61,39 +62,25 @@ class TopicRestoreIT {
     }
 
     private void startCluster(int size) throws Exception {
-        ids = IntStream.rangeClosed(1, size).toArray();
-        settings.put("controller.quorum.voters", nodes.voters(ids));
-        settings.put("offsets.topic.num.partitions", "3");
-        settings.put("offsets.topic.replication.factor", Integer.toString(size));
-        settings.put("group.initial.rebalance.delay.ms", "0");
-        start();
-    }
-
-    private void start() throws Exception {
-        for (int id : ids) {
-            nodes.start(id, settings);
-        }
-        for (int id : ids) {
-            nodes.node(id);
-        }
-    }
-
-    private Path volume(int id) {
-        return home.resolve("node-" + id);
+        plan.combined(IntStream.rangeClosed(1, size).toArray());
+        plan.set("offsets.topic.num.partitions", "3");
+        plan.set("offsets.topic.replication.factor", Integer.toString(size));
+        plan.set("group.initial.rebalance.delay.ms", "0");
+        nodes.startAll();
     }
 
     private void giveUpHistory() throws Exception {
         var eras = new TreeSet<String>();
-        for (int id : ids) {
-            eras.add(MetadataPosition.read(new RealDisk(), volume(id))
+        for (int id : plan.ids()) {
+            eras.add(MetadataPosition.read(new RealDisk(), nodes.directory(id))
                     .orElseThrow()
                     .era());
         }
-        settings.put(HistoryCheck.ABANDON, String.join(",", eras));
+        plan.set(HistoryCheck.ABANDON, String.join(",", eras));
     }
 
     private Answer run(String input, String command) {
-        return new Running("127.0.0.1:" + nodes.brokerPort(1), input, command).answer();
+        return new Running("127.0.0.1:" + plan.brokerPort(1), input, command).answer();
     }
 
     private String succeeds(String input, String command) {
@@ -109,7 +96,7 @@ class TopicRestoreIT {
     }
 
     private void awaitStrays(int count) throws Exception {
-        TestNodes.await(
+        await(
                 count + " stray logs",
                 () -> run("", "topic strays --json")
                                 .out()
@@ -122,14 +109,14 @@ class TopicRestoreIT {
     /** Reads and commits with Kafka's client, which checks the leader epoch and the topic id of a committed offset. */
     private List<String> readAsGroup(int count) throws Exception {
         Map<String, Object> config = Map.of(
-                "bootstrap.servers", "127.0.0.1:" + nodes.brokerPort(1),
+                "bootstrap.servers", "127.0.0.1:" + plan.brokerPort(1),
                 "group.id", "billing",
                 "group.protocol", "consumer",
                 "auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of("orders"));
             var read = new ArrayList<String>();
-            TestNodes.await(count + " records", () -> {
+            await(count + " records", () -> {
                 consumer.poll(Duration.ofMillis(50)).forEach(each -> read.add(each.value() + "@" + each.offset()));
                 return read.size() >= count;
             });
@@ -150,13 +137,13 @@ class TopicRestoreIT {
         succeeds("d\n", "produce orders --partition 1");
         nodes.stop(2);
         nodes.stop(1);
-        for (int id : ids) {
-            new RealDisk().deleteRecursively(volume(id).resolve(METADATA));
+        for (int id : plan.ids()) {
+            new RealDisk().deleteRecursively(nodes.directory(id).resolve(METADATA));
         }
         giveUpHistory();
-        start();
+        nodes.startAll();
         awaitStrays(2 * 3 * 3);
-        try (var client = new Client(List.of(new HostPort("127.0.0.1", nodes.brokerPort(1))), "test", 0, 10_000)) {
+        try (var client = new Client(List.of(new HostPort("127.0.0.1", plan.brokerPort(1))), "test", 0, 10_000)) {
             assertTrue(StrayReplica.notice(client).orElseThrow().contains("18 stray logs"));
         }
 
@@ -178,12 +165,13 @@ class TopicRestoreIT {
         startCluster(1);
         succeeds("a\n", "produce orders");
         nodes.stop(1);
-        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
-        var refusal = assertThrows(Exception.class, this::start).getMessage();
+        new RealDisk().deleteRecursively(nodes.directory(1).resolve(METADATA));
+        var refusal = assertThrows(Exception.class, nodes::startAll).getMessage();
 
         giveUpHistory();
-        assertTrue(refusal.contains(HistoryCheck.ABANDON + "=" + settings.get(HistoryCheck.ABANDON)), refusal);
-        start();
+        assertTrue(
+                refusal.contains(HistoryCheck.ABANDON + "=" + plan.settings(1).get(HistoryCheck.ABANDON)), refusal);
+        nodes.startAll();
         awaitStrays(1);
         succeeds("", "topic restore orders --yes");
         assertEquals("a\n", succeeds("", "consume orders"));
@@ -192,9 +180,9 @@ class TopicRestoreIT {
 
     @Test
     void aTieredLogComesBackWithItsLocalPartAndSaysSo() throws Exception {
-        settings.putAll(TieredTopics.brokerSettings(home.resolve("store")));
+        plan.set(TieredTopics.brokerSettings(home.resolve("store")));
         startCluster(1);
-        try (var topics = new TieredTopics("127.0.0.1:" + nodes.brokerPort(1))) {
+        try (var topics = new TieredTopics("127.0.0.1:" + plan.brokerPort(1))) {
             topics.create("orders", TieredTopics.EAGER);
             succeeds("uploaded\n", "produce orders");
             topics.awaitOnlyRemote("orders");
@@ -202,9 +190,9 @@ class TopicRestoreIT {
             succeeds("local\n", "produce orders");
         }
         nodes.stop(1);
-        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        new RealDisk().deleteRecursively(nodes.directory(1).resolve(METADATA));
         giveUpHistory();
-        start();
+        nodes.startAll();
         awaitStrays(1);
 
         assertTrue(succeeds("", "topic restore orders --yes").contains("have only the local part"));
@@ -213,12 +201,12 @@ class TopicRestoreIT {
 
     @Test
     void aTransactionWithoutItsCoordinatorIsNamedAndCanBeAborted() throws Exception {
-        settings.put("transaction.state.log.num.partitions", "1");
-        settings.put("transaction.state.log.replication.factor", "1");
-        settings.put("transaction.state.log.min.isr", "1");
+        plan.set("transaction.state.log.num.partitions", "1");
+        plan.set("transaction.state.log.replication.factor", "1");
+        plan.set("transaction.state.log.min.isr", "1");
         startCluster(1);
         succeeds("a\n", "produce orders");
-        var servers = "127.0.0.1:" + nodes.brokerPort(1);
+        var servers = "127.0.0.1:" + plan.brokerPort(1);
         Map<String, Object> config =
                 Map.of("bootstrap.servers", servers, "transactional.id", "till", "transaction.timeout.ms", 900_000);
         var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
@@ -234,9 +222,9 @@ class TopicRestoreIT {
         } finally {
             producer.close(Duration.ZERO);
         }
-        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        new RealDisk().deleteRecursively(nodes.directory(1).resolve(METADATA));
         giveUpHistory();
-        start();
+        nodes.startAll();
         awaitStrays(2);
 
         var out = succeeds("", "topic restore orders --yes");
@@ -258,7 +246,7 @@ class TopicRestoreIT {
                     .all()
                     .get();
             var committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
-            TestNodes.await(
+            await(
                     "the abort",
                     () -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()), committed)
                                     .partitionResult(partition)
@@ -274,23 +262,23 @@ class TopicRestoreIT {
         succeeds("", "topic create grown --partitions 1");
         nodes.stop(1);
         var backup = Files.createDirectory(home.resolve("backup"));
-        try (var files = Files.walk(volume(1).resolve(METADATA))) {
+        try (var files = Files.walk(nodes.directory(1).resolve(METADATA))) {
             for (var file : files.toList()) {
-                Files.copy(file, backup.resolve(volume(1).relativize(file)));
+                Files.copy(file, backup.resolve(nodes.directory(1).relativize(file)));
             }
         }
-        start();
+        nodes.startAll();
         succeeds("", "topic grow grown 2");
         succeeds("added\n", "produce grown --partition 1");
         succeeds("old\n", "produce taken");
         succeeds("", "topic create holed --partitions 2");
         succeeds("second\n", "produce holed --partition 1");
         nodes.stop(1);
-        new RealDisk().deleteRecursively(volume(1).resolve("holed-0"));
-        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
-        Files.move(backup.resolve(METADATA), volume(1).resolve(METADATA));
+        new RealDisk().deleteRecursively(nodes.directory(1).resolve("holed-0"));
+        new RealDisk().deleteRecursively(nodes.directory(1).resolve(METADATA));
+        Files.move(backup.resolve(METADATA), nodes.directory(1).resolve(METADATA));
         giveUpHistory();
-        start();
+        nodes.startAll();
         awaitStrays(3);
         succeeds("new\n", "produce taken");
 
@@ -306,7 +294,7 @@ class TopicRestoreIT {
         succeeds("", "topic restore taken --as earlier --yes");
         succeeds("", "topic restore holed --partitions 2 --yes");
         nodes.stop(1);
-        start();
+        nodes.startAll();
         awaitStrays(0);
         assertEquals("added\n", succeeds("", "consume grown"));
         assertEquals("old\n", succeeds("", "consume earlier"));
