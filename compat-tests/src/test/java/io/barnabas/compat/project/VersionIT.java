@@ -74,7 +74,7 @@ class VersionIT {
         }
         assertTrue(Files.isExecutable(target.resolve(OLD + "/" + OLD + "/bin/barnabas")));
         var junit = Build.SOURCES.resolve("broker/junit/target");
-        for (var earlier : List.of("0.1.0-SNAPSHOT", "0.4.0-SNAPSHOT", "0.5.0-SNAPSHOT")) {
+        for (var earlier : List.of("0.1.0-SNAPSHOT", "0.4.0-SNAPSHOT", "0.5.0-SNAPSHOT", "0.6.0-SNAPSHOT")) {
             assertEquals(
                     -1,
                     Files.mismatch(
