@@ -170,7 +170,11 @@ final class ControllerServer implements ControlPlane {
                 node.controller(),
                 balance,
                 new ControllerHealth(
-                        config, telemetry, new RealDisk(), parts.add(new DaemonThreads("controller-health", 1)))::read,
+                        Build.read().version(),
+                        config,
+                        telemetry,
+                        new RealDisk(),
+                        parts.add(new DaemonThreads("controller-health", 1)))::read,
                 settings,
                 parts.add(new ChangePolicies(config, timer)),
                 node.quorum(),

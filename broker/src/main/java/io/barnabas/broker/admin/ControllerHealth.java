@@ -18,6 +18,7 @@ import io.barnabas.storage.runtime.Clock;
 
 /** What a controller tells the doctor about its node. Clients cannot reach it, so a broker passes this on. */
 public final class ControllerHealth {
+    private final String version;
     private final BrokerConfig config;
     private final Telemetry telemetry;
     private final Disk disk;
@@ -25,7 +26,8 @@ public final class ControllerHealth {
     private final long beganNanos = Clock.SYSTEM.nanoTime();
 
     /** @param thread asks the disk, which must not delay a vote */
-    public ControllerHealth(BrokerConfig config, Telemetry telemetry, Disk disk, Executor thread) {
+    public ControllerHealth(String version, BrokerConfig config, Telemetry telemetry, Disk disk, Executor thread) {
+        this.version = version;
         this.config = config;
         this.telemetry = telemetry;
         this.disk = disk;
@@ -35,6 +37,7 @@ public final class ControllerHealth {
     public CompletionStage<NodeReportResponse> read() {
         return CompletableFuture.supplyAsync(
                 () -> new NodeReportResponse()
+                        .softwareVersion(version)
                         .elapsedMs(TimeUnit.NANOSECONDS.toMillis(Clock.SYSTEM.nanoTime() - beganNanos))
                         .health(withoutTopics(telemetry.health())
                                 .heapBytes(HeapShare.heapBytes())

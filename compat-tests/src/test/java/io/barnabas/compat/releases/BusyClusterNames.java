@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
@@ -107,6 +110,47 @@ final class BusyClusterNames implements AutoCloseable {
             Map.entry("delete-offsets", "group=of-the-page"),
             Map.entry("delete-topic", ""));
 
+    /** Earlier releases would answer some of these too, and ignore the new parameters. */
+    private static final List<String> ROUTES_SINCE_REPAIRS = List.of(
+            "/api/pulse",
+            "/api/first-findings",
+            "/api/clients",
+            "/api/export?" + RECORD + "&from=beginning",
+            "/api/records?" + RECORD + "&limit=5&from=newest&columns=key&filter="
+                    + URLEncoder.encode("[[\"key\",\"exists\",\"\"]]", UTF_8),
+            "/api/offsets-preview?group=" + PENDING + "&to=end&all=yes");
+
+    /** The name of the topic, the group, the user and the subject that the following actions change. */
+    private static final String EDITED = "edited";
+
+    private static final String CONFIG = "type=topic&config=retention.ms&value=-1";
+    private static final String SCHEMA = "schemaType=AVRO&schema=%22int%22";
+    private static final List<Map.Entry<String, String>> ACTIONS_SINCE_REPAIRS = List.of(
+            Map.entry("add-user", "password=the-first-password"),
+            Map.entry("preview/set-config", CONFIG),
+            Map.entry("set-config", CONFIG),
+            Map.entry("reset-group", "offsets=edited:0%3D1"),
+            Map.entry("delete-group", ""),
+            Map.entry("preview/empty-topic", ""),
+            Map.entry("empty-topic", "offsets=0%3D1"),
+            Map.entry("preview/register-schema", SCHEMA),
+            Map.entry("register-schema", SCHEMA),
+            Map.entry("set-compatibility", "level=FULL"),
+            Map.entry("set-default-compatibility", "level=FULL"),
+            Map.entry("delete-schema", ""),
+            Map.entry("preview/set-password", ""),
+            Map.entry("set-password", "password=the-second-password"),
+            Map.entry("preview/remove-user", ""),
+            Map.entry("remove-user", ""));
+
+    private static final String ACL =
+            "user=User:edited&confirm=User:edited&permission=allow&operation=read&resource=topic:edited&host=*";
+    private static final List<Map.Entry<String, String>> ACL_ACTIONS = List.of(
+            Map.entry("preview/add-acls", ""),
+            Map.entry("add-acls", ""),
+            Map.entry("preview/remove-acl", ""),
+            Map.entry("remove-acl", ""));
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Integer> adminPorts = FreePorts.take(ROLES.size());
@@ -173,11 +217,17 @@ final class BusyClusterNames implements AutoCloseable {
             // The new replicas of the interrupted balance are not in sync.
             commands.run(
                     2, "cluster status --bootstrap-server " + states.cluster().servers());
-            runActions();
+            runActions(ACTIONS, "topic=paged&confirm=paged");
             Side.await("the history has a sample", () -> !JSON.readTree(
                             send(request(adminPorts.get(0), "/api/history")).body())
                     .path("samples")
                     .isEmpty());
+        }
+        if (like.hasRepairs()) {
+            // The registry's routes below remove the default compatibility that this sets.
+            runActionsSinceRepairs(states.cluster());
+            commands.succeed("quota list");
+            commands.succeed("client list");
         }
         if (like.hasRegistry()) {
             namesOfChanges.addAll(RegistryNames.ofRoutes(nodes.get(0)));
@@ -223,14 +273,26 @@ final class BusyClusterNames implements AutoCloseable {
         }
     }
 
-    private void runActions() {
-        for (var action : ACTIONS) {
+    private void runActionsSinceRepairs(Side cluster) throws Exception {
+        cluster.createTopic(EDITED, 1, Map.of());
+        cluster.write(EDITED, 0, 1);
+        var names = Stream.of("topic", "group", "user", "subject", "name", "confirm")
+                .map(field -> field + "=" + EDITED)
+                .collect(Collectors.joining("&"));
+        runActions(
+                ACTIONS_SINCE_REPAIRS,
+                names + "&topicId=" + cluster.describe(EDITED).topicId());
+        runActions(ACL_ACTIONS, ACL);
+    }
+
+    private void runActions(List<Map.Entry<String, String>> actions, String commonFields) {
+        for (var action : actions) {
             var route = "/api/actions/" + action.getKey();
             var post = request(adminPorts.get(0), route)
                     .header("X-Barnabas-Session", "none")
                     .header("Content-Type", "application/x-www-form-urlencoded")
-                    .POST(HttpRequest.BodyPublishers.ofString("topic=paged&confirm=paged&" + action.getValue()));
-            Side.await(route + " finds the new topic", () -> {
+                    .POST(HttpRequest.BodyPublishers.ofString(commonFields + "&" + action.getValue()));
+            Side.await(route + " finds what the actions before it have created", () -> {
                 var response = send(post);
                 assertTrue(Set.of(200, 404).contains(response.statusCode()), route + ": " + response.body());
                 add(route, response, namesOfChanges);
@@ -272,6 +334,11 @@ final class BusyClusterNames implements AutoCloseable {
         int port = adminPorts.get(0);
         for (var route : ROUTES) {
             add(route, send(request(port, route)), names);
+        }
+        if (like.hasRepairs()) {
+            for (var route : ROUTES_SINCE_REPAIRS) {
+                add(route, send(request(port, route)), names);
+            }
         }
         for (var route : List.of("/api/login", "/api/logout")) {
             var post = request(port, route).header("X-Barnabas-Session", "none");

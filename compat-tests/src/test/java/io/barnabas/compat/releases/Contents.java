@@ -86,7 +86,10 @@ final class Contents {
         return entry.source().name().startsWith("DYNAMIC_");
     }
 
-    /** The ids of the topics, the ends of their partitions, and their records in both isolation levels. */
+    /**
+     * The ids of the topics, the ends of their partitions, and their records in both isolation levels. A consumer cannot
+     * get past the hole of {@link DamagedLogs}, which therefore reads that log itself.
+     */
     static Map<String, String> records(Admin admin, String servers) throws ExecutionException, InterruptedException {
         var facts = new TreeMap<String, String>();
         var partitions = new ArrayList<TopicPartition>();
@@ -103,11 +106,14 @@ final class Contents {
                 var ends = consumer.endOffsets(partitions);
                 partitions.forEach(
                         each -> facts.put(isolation + " range " + each, starts.get(each) + ".." + ends.get(each)));
-                consumer.assign(partitions);
+                var readable = partitions.stream()
+                        .filter(each -> !each.equals(DamagedLogs.DAMAGED))
+                        .toList();
+                consumer.assign(readable);
                 Waiting.until("all records are read, up to " + ends, PATIENCE, () -> {
                     consumer.poll(Duration.ofMillis(100))
                             .forEach(record -> facts.put(isolation + " " + place(record), content(record)));
-                    return partitions.stream().allMatch(each -> consumer.position(each) >= ends.get(each));
+                    return readable.stream().allMatch(each -> consumer.position(each) >= ends.get(each));
                 });
             }
         }

@@ -65,6 +65,16 @@ final class MigrationUnderWay implements ReleasedState {
         return source.servers();
     }
 
+    ChildBroker sourceNode() {
+        return source.node(1);
+    }
+
+    /** Tells the mirror another address of its source. */
+    void redirect(BuildCommands commands, String host) throws Exception {
+        commands.succeed(
+                "mirror start --yes --from " + host + ":" + sourceNode().port());
+    }
+
     @Override
     public void create(BuildCommands release) throws Exception {
         source.node(1).start();

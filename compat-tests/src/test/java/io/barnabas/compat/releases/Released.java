@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.FolderLock;
+import io.barnabas.harness.RandomDraw;
 
 /**
  * The releases of Barnabas, oldest first. A release is built from the git history when a test first needs it, and kept in
@@ -19,7 +20,8 @@ enum Released {
     SECOND("9ded2140"),
     THIRD("07406bf3"),
     FOURTH("29089afc"),
-    FIFTH("b0bec20ab");
+    FIFTH("b0bec20ab"),
+    SIXTH("a2d76e450");
 
     private static final Path KEPT =
             Path.of(System.getProperty("releases.dir", "target/releases")).toAbsolutePath();
@@ -38,6 +40,13 @@ enum Released {
     static Stream<Released> selected() {
         var only = System.getProperty("releases.only");
         return Stream.of(values()).filter(release -> only == null || release.commit.equals(only));
+    }
+
+    /** For tests that run no code of today's product, and so need not take longer with each release. */
+    static Stream<Released> newestAndOneOlder() {
+        var older = RandomDraw.sample(
+                selected().filter(release -> release != newest()).toList(), 1);
+        return selected().filter(release -> release == newest() || older.contains(release));
     }
 
     boolean hasClusters() {
@@ -61,6 +70,11 @@ enum Released {
     /** Whether it has the schema registry, and what came with it: kept backups, fault rules, profiles and the doctor. */
     boolean hasRegistry() {
         return compareTo(FIFTH) >= 0;
+    }
+
+    /** Whether it repairs damaged logs, and has what came with that: muted findings, and lists of clients and quotas. */
+    boolean hasRepairs() {
+        return compareTo(SIXTH) >= 0;
     }
 
     void installOn(ChildBroker node) throws IOException, InterruptedException {

@@ -189,7 +189,11 @@ class ReleasedClusterIT {
                             topics.offset(topic, OffsetSpec.earliestLocal()));
                 }
                 // Repaired damage would still be listed, so no file of the other version has raised a false alarm.
-                assertEquals(List.of(), today.succeed("damage list").findValuesAsText("cause"));
+                var listed = today.run(
+                        2, "damage list --bootstrap-server " + states.cluster().servers());
+                assertEquals(
+                        List.of(DamagedLogs.DAMAGED.topic(), DamagedLogs.REPAIRED),
+                        listed.findValuesAsText("topic").stream().sorted().toList());
             }
         });
     }

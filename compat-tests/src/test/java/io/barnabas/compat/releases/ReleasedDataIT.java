@@ -81,6 +81,12 @@ class ReleasedDataIT {
             // The metadata would have the path of the store.
             "remote.store.url", "");
 
+    /**
+     * By the time an archive is opened, another program may have the port of its mirror's source. The node then cannot
+     * resolve this name, and so connects to nothing.
+     */
+    private static final String ARCHIVED_SOURCE_HOST = "localhost";
+
     @TempDir
     private Path folder;
 
@@ -88,6 +94,7 @@ class ReleasedDataIT {
     private Side side;
     private Admin admin;
     private ReleasedStates states;
+    private MigrationUnderWay migration;
     private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
 
     enum End {
@@ -122,6 +129,9 @@ class ReleasedDataIT {
         }
         if (states != null) {
             states.close();
+        }
+        if (migration != null) {
+            migration.close();
         }
         if (node != null) {
             node.close();
@@ -178,8 +188,14 @@ class ReleasedDataIT {
         var archive = DataArchive.of(release);
         prepare(release, FOR_ARCHIVES);
         archive.unpack(node.dataDirs());
+        if (release.hasRepairs()) {
+            node.addJvmOption("-Djdk.net.hosts.file=" + Files.createFile(folder.resolve("no-hosts")));
+        }
         start();
         Contents.assertSame(archive.facts(), lastingContents(release));
+        if (release.hasRepairs()) {
+            continueArchivedStates(archive);
+        }
 
         for (var codec : CODECS) {
             write(producer(Map.of("compression.type", codec)), "codec-" + codec, 0, "after", 1);
@@ -188,16 +204,45 @@ class ReleasedDataIT {
         assertSurvivesAKill();
     }
 
+    private void continueArchivedStates(DataArchive archive) throws Exception {
+        var today = new BuildCommands(Build.in(Build.SOURCES), folder, side.servers());
+        prepareMigration(today.build());
+        archive.unpack(migration.sourceNode().dataDirs());
+        migration.sourceNode().launch();
+
+        var damaged = new DamagedLogs(side);
+        damaged.assertIntactAtAnyAge(today);
+        assertEquals(List.of("muted"), MutedFinding.listsWithFinding(today));
+        damaged.finish(today);
+
+        migration.sourceNode().awaitStart();
+        migration.redirect(today, "127.0.0.1");
+        migration.assertIntact(today);
+    }
+
+    private void prepareMigration(Build ofSource) throws IOException {
+        migration = new MigrationUnderWay(side, ofSource, folder.resolve("source"));
+        migration.sourceNode().configure(FOR_ARCHIVES);
+    }
+
     /** With {@code -Dreleases.write=true}, the new archive replaces the one in the source tree. */
     @Tag("long")
     @ParameterizedTest
-    @MethodSource("io.barnabas.compat.releases.Released#selected")
+    @MethodSource("io.barnabas.compat.releases.Released#newestAndOneOlder")
     void archivesAreThoseOfTheReleases(Released release) throws Exception {
         prepare(release, FOR_ARCHIVES);
         release.installOn(node);
         start();
         if (release.hasReleasedStates()) {
             var commands = new BuildCommands(release.build(), folder, side.servers());
+            if (release.hasRepairs()) {
+                // The migration must begin before the first idempotent producer.
+                prepareMigration(release.build());
+                migration.create(commands);
+                migration.redirect(commands, ARCHIVED_SOURCE_HOST);
+                new DamagedLogs(side).create(commands);
+                new MutedFinding(side).create(commands);
+            }
             new UsersAndRights(side).create(commands);
             new ShareGroupAtWork(side).create(commands);
             if (release.hasRegistry()) {
@@ -214,6 +259,10 @@ class ReleasedDataIT {
         node.kill();
         var archive = new DataArchive(folder.resolve("data.zip"));
         archive.pack(node.dataDirs());
+        if (release.hasRepairs()) {
+            migration.sourceNode().stop();
+            archive.pack(migration.sourceNode().dataDirs());
+        }
         node.start();
         archive.addFacts(lastingContents(release));
 

@@ -64,7 +64,7 @@ class ReleasedNamesIT {
 
     @Tag("long")
     @ParameterizedTest
-    @MethodSource("io.barnabas.compat.releases.Released#selected")
+    @MethodSource("io.barnabas.compat.releases.Released#newestAndOneOlder")
     void listsAreThoseOfTheReleases(Released release) throws Exception {
         var earlier = listed(Stream.of(Released.values())
                 .takeWhile(other -> other != release)

@@ -68,7 +68,9 @@ class ReleasedScriptsIT {
             if (ReleasedScript.asksForJson(then.path("line").asText())) {
                 dropNewFields(then, today.get(i));
             }
-            correctProtobufTexts(then);
+            if (release == Released.FIFTH) {
+                correctProtobufTexts(then);
+            }
             assertEquals(then.toString(), today.get(i).toString(), release::toString);
         }
         assertEquals(recorded.size(), today.size(), "The number of lines and stored records");

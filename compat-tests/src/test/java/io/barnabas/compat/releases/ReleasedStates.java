@@ -65,6 +65,10 @@ final class ReleasedStates implements AutoCloseable {
             states.add(new UploadedRecords(cluster));
             states.add(new BackupInStore(release, cluster, folder));
         }
+        if (release.hasRepairs()) {
+            states.add(new DamagedLogs(cluster));
+            states.add(new MutedFinding(cluster));
+        }
     }
 
     /** Returns formatted nodes of a release, with the settings that its states need. */

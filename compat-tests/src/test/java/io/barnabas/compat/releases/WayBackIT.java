@@ -29,8 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A node that today's build has formatted and filled returns to the newest release, unless a log of it is damaged. */
-@Tag("slow")
+/** A node that today's build has formatted and filled returns to the newest release, also with a damaged log. */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WayBackIT {
     private static final String TOPIC = "orders";
@@ -39,16 +38,16 @@ class WayBackIT {
             "offsets.topic.num.partitions", "1",
             "log.retention.check.interval.ms", "200",
             "log.initial.task.delay.ms", "0",
-            // The release does not know these.
+            // Release 0.5.0 does not know these.
             "admin.page.cluster.name", "production",
             "http.host.names", "kafka.example",
             "log.scan.interval.ms", "1000");
-    /** By the end of their routes. Today's build stores them in another layout, or with fields of its own. */
+    /** By the end of their routes. Release 0.5.0 would store them in another layout, or with fewer fields. */
     private static final Map<String, String> SCHEMAS = Map.of(
             "?normalize=true", "syntax = \"proto3\"; enum Sign { ZERO = 0; MINUS = -1; } message M { Sign s = 1; }",
             "?normalize=false", "syntax = \"proto2\"; enum E { B = 2; A = 1; } message M { map<string, E> m = 1; }");
 
-    /** The release does not find this one, until it is registered again. */
+    /** Release 0.5.0 does not find this one, until it is registered again. */
     private static final Map<String, String> RESPELLED = Map.of("schema", """
             {"type": "record", "name": "Price", "fields": [{"name": "net", "type": "double", "default": 0}]}""");
 
@@ -69,10 +68,70 @@ class WayBackIT {
         }
     }
 
+    @Tag("slow")
     @Test
-    void aNodeGoesBackAndForwardButNotWithAHole() throws Exception {
-        InThisJvm.quiet();
+    void aNodeGoesBackAndForwardEvenWithAHole() throws Exception {
         var release = Released.newest().build();
+        var ids = fill();
+        assertEquals("{}", wayBack().required("missedSchemas").toString());
+        node.stop();
+
+        start(release);
+        assertEquals(ids, schemaIds(""));
+        assertEquals(1, respelled("").required("version").asInt());
+        assertLevelsAreThoseOfTheRelease();
+        var records = changeFilesAndUpgrade();
+        loseASegment();
+        assertEquals("open", wayBack().required("state").asText());
+        today.succeedWithText("doctor mute " + MutedFinding.KIND);
+        var damage = today.output("damage list");
+        node.stop();
+
+        start(release);
+        var previous = new BuildCommands(release, folder, side.servers());
+        awaitLoss(previous);
+        assertEquals(damage, today.output("damage list"));
+        assertEquals(List.of("muted"), MutedFinding.listsWithFinding(previous));
+        previous.succeedWithText("damage give-up " + TOPIC + " --yes");
+        assertHasAllButTheLost(records);
+        node.kill();
+
+        start(today.build());
+        assertHasAllButTheLost(records);
+        assertEquals(List.of("given-up"), today.succeed("damage list").findValuesAsText("state"));
+    }
+
+    /** Nothing stops an operator from going back further, and that release would skip the hole. */
+    @Tag("long")
+    @Tag("suite-releases")
+    @Test
+    void aHoleKeepsTheLastReleaseWithoutRepairsFromStarting() throws Exception {
+        var release = Released.FIFTH.build();
+        var ids = fill();
+        node.stop();
+
+        start(release);
+        assertEquals(ids, schemaIds(""));
+        var again = respelled("/versions");
+        var found = respelled("");
+        assertEquals(again.required("id"), found.required("id"));
+        assertEquals(2, found.required("version").asInt());
+        var records = changeFilesAndUpgrade();
+        loseASegment();
+        node.stop();
+        assertRefuses(release);
+
+        start(today.build());
+        awaitLoss(today);
+        today.succeedWithText("damage give-up " + TOPIC + " --yes");
+        node.stop();
+        start(release);
+        assertHasAllButTheLost(records);
+    }
+
+    /** Starts a new node of today's build, and returns the ids of the schemas that it has stored. */
+    private Map<String, Integer> fill() throws Exception {
+        InThisJvm.quiet();
         node = new ChildBroker(Product.BARNABAS, folder.resolve("node"), SETTINGS, List.of("-XX:TieredStopAtLevel=1"));
         RegistryCalls.turnOn(node);
         start(Build.in(Build.SOURCES));
@@ -81,19 +140,13 @@ class WayBackIT {
         side.createTopic(TOPIC, 1, Map.of("segment.bytes", Integer.toString(SEGMENT_BYTES)));
         writeSegments(4);
         var ids = schemaIds("/versions");
-        new RegistryCalls(node).succeed("POST", "/subjects/prices/versions?normalize=true", RESPELLED);
-        assertEquals("{\"prices\":[1]}", wayBack().required("missedSchemas").toString());
+        respelled("/versions");
         today.succeedWithText("doctor mute group-stopped");
-        node.stop();
+        return ids;
+    }
 
-        // The release changes the files behind the lists and checksums of today's build.
-        start(release);
-        assertEquals(ids, schemaIds(""));
-        var again = new RegistryCalls(node).succeed("POST", "/subjects/prices/versions?normalize=true", RESPELLED);
-        var found = new RegistryCalls(node).succeed("POST", "/subjects/prices?normalize=true", RESPELLED);
-        assertEquals(again.required("id"), found.required("id"));
-        assertEquals(2, found.required("version").asInt());
-        assertLevelsAreThoseOfTheRelease();
+    /** The running release changes the files behind the lists and checksums of today's build. Returns the records. */
+    private List<String> changeFilesAndUpgrade() throws Exception {
         assertEquals(4, side.read(TOPIC, true).size());
         side.admin()
                 .deleteRecords(Map.of(new TopicPartition(TOPIC, 0), RecordsToDelete.beforeOffset(1)))
@@ -104,26 +157,24 @@ class WayBackIT {
         var records = side.read(TOPIC, true);
         node.kill();
 
-        start(Build.in(Build.SOURCES));
+        start(today.build());
         assertEquals(records, side.read(TOPIC, true));
-        assertEquals("open", wayBack().required("state").asText());
-        node.stop();
+        assertEquals("[]", today.succeed("damage list").toString());
+        return records;
+    }
 
+    private void loseASegment() throws IOException {
+        node.stop();
         Files.delete(segment(2));
-        start(Build.in(Build.SOURCES));
-        Side.await("the records are lost", () -> today.output("damage list").contains("lost"));
-        var closed = wayBack();
-        assertEquals("closed", closed.required("state").asText());
-        assertTrue(closed.required("obstacles").toString().contains("damage give-up"), closed::toString);
-        node.stop();
-        assertRefuses(release);
+        start(today.build());
+        awaitLoss(today);
+    }
 
-        start(Build.in(Build.SOURCES));
-        Side.await("the records are lost", () -> today.output("damage list").contains("lost"));
-        today.succeedWithText("damage give-up " + TOPIC + " --yes");
-        Side.await("the way is open", () -> wayBack().required("state").asText().equals("open"));
-        node.stop();
-        start(release);
+    private static void awaitLoss(BuildCommands commands) {
+        Side.await("the records are lost", () -> commands.output("damage list").contains("lost"));
+    }
+
+    private void assertHasAllButTheLost(List<String> records) throws Exception {
         assertEquals(List.of(records.get(0), records.get(2), records.get(3)), side.read(TOPIC, true));
     }
 
@@ -157,6 +208,10 @@ class WayBackIT {
             ids.put(schema.getKey(), answer.required("id").asInt());
         }
         return ids;
+    }
+
+    private JsonNode respelled(String route) throws IOException, InterruptedException {
+        return new RegistryCalls(node).succeed("POST", "/subjects/prices" + route + "?normalize=true", RESPELLED);
     }
 
     private JsonNode wayBack() throws IOException, InterruptedException {

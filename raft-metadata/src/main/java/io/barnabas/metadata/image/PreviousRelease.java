@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** The release to which each node can return, until an operator raises a feature level above what that supports. */
 public final class PreviousRelease {
-    public static final String NAME = "0.5.0";
+    public static final String NAME = "0.6.0";
 
     private static final Map<String, Integer> HIGHEST_LEVELS = Map.of(
             "metadata.version", 33,

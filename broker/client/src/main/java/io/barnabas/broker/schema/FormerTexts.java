@@ -1,17 +1,12 @@
 package io.barnabas.broker.schema;
 
-import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Recognizes the texts that release 0.5.0 stored where Confluent's registry may have stored another one. */
 public final class FormerTexts {
     /** A record of {@code _schemas} has this field if its text is newer, and only looks like such a text. */
     public static final String MARK = "barnabasNewLayout";
-
-    /** A record has this field if that release would not find its text for the request that has stored it. */
-    public static final String RESPELLED_MARK = "barnabasRespelled";
 
     private static final Pattern NUMBER = Pattern.compile("\\d[\\d.E-]*+");
 
@@ -32,15 +27,6 @@ public final class FormerTexts {
                         && lacksOnlyFractions(text, normalized.get());
             case JSON -> false;
         };
-    }
-
-    /** That release only sorted the parts of an Avro schema when it normalized it, and so kept these. */
-    public static boolean haveSameNumbers(String json, String other) {
-        return numbersIn(json).equals(numbersIn(other));
-    }
-
-    private static List<String> numbersIn(String json) {
-        return NUMBER.matcher(json).results().map(MatchResult::group).sorted().toList();
     }
 
     private static boolean lacksOnlyFractions(String text, String normalized) {

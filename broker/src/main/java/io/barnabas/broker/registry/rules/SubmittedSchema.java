@@ -178,22 +178,7 @@ final class SubmittedSchema {
                         printed(),
                         () -> work.text(asStored(), TextForm.CANONICAL),
                         () -> work.text(asStored(), TextForm.NORMALIZED));
-        var marks = looksFormer ? JsonFields.EMPTY.with(FormerTexts.MARK, true) : JsonFields.EMPTY;
-        return isRespelledAs(version.content().text()) ? marks.with(FormerTexts.RESPELLED_MARK, true) : marks;
-    }
-
-    /** Only the request can tell, because another client may have sent the stored text itself. */
-    private boolean isRespelledAs(String stored) {
-        return !stored.equals(given.text())
-                && switch (ResolvedSchema.typeOf(given)) {
-                    case AVRO ->
-                        normalization != SchemaNormalization.NONE
-                                && !FormerTexts.haveSameNumbers(work.text(resolved(), TextForm.CANONICAL), printed());
-                    case PROTOBUF ->
-                        !stored.equals(formerText())
-                                && !work.text(asStored(), formerForm()).equals(formerText());
-                    case JSON -> false;
-                };
+        return looksFormer ? JsonFields.EMPTY.with(FormerTexts.MARK, true) : JsonFields.EMPTY;
     }
 
     /** The same for a version that is not imported, and so has no text of another registry. */

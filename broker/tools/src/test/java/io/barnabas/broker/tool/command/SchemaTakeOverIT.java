@@ -85,34 +85,6 @@ class SchemaTakeOverIT extends OnOneStore {
         assertHas(node.done("schema release --yes"), "- former [1]", "auto.register.schemas=true", "read-only now");
     }
 
-    @Test
-    void theStatusNamesTheVersionsThatThePreviousReleaseMayNotFind() throws Exception {
-        var node = start("one", LISTENERS, ANY_PORT).node();
-        var avro = "{'type':'record','name':'R','fields':[{'name':'a','type':'double','default':%s}]}";
-        var entry = "message AEntry { option map_entry = true; string key = 1; int32 value = 2; }";
-        var proto = "syntax = 'proto3'; message M { %s a = 1; %s }";
-        var texts = Map.of(
-                "whole", avro.formatted("0"),
-                "gone", avro.formatted("1"),
-                "fraction", avro.formatted("2.0"),
-                "entry-first", proto.formatted("repeated AEntry", entry + " message N {}"),
-                "map", proto.formatted("map<string, int32>", ""));
-        for (var text : texts.entrySet()) {
-            KnownSchemas.succeed(
-                    "POST",
-                    node.registry() + "/subjects/" + text.getKey() + "/versions?normalize=true",
-                    Map.of(
-                            "schemaType",
-                            text.getValue().startsWith("syntax") ? "PROTOBUF" : "AVRO",
-                            "schema",
-                            text.getValue().replace('\'', '"')));
-        }
-        node.done("schema delete gone --yes");
-
-        assertHas(node.done("cluster status"), "is open.\nBut ", "by their text: entry-first [1], whole [1].");
-        assertHas(node.done("cluster status --json"), "\"missedSchemas\":{\"entry-first\":[1],\"whole\":[1]}");
-    }
-
     private static void refusesWhileOthersWrite(BackedUpCluster cluster) throws Exception {
         try (var client = cluster.node().client();
                 var producer = cluster.topics().producer("transactional.id", "open")) {

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
@@ -26,7 +25,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.schema.SchemaTopic;
 
 /**
- * Finds the live versions that Confluent's registry or release 0.5.0 may not find for their producers. It reads the
+ * Finds the live versions that Confluent's registry may not find for their producers. It reads the
  * topic, because no broker may serve the registry any more, and because the registry's lists leave out what the user
  * may not see. Each object is used once.
  */
@@ -49,7 +48,7 @@ public final class FormerTextSurvey {
     /** The lines for the user. A topic that cannot be read is no obstacle, because its release may be the remedy. */
     public List<String> report() {
         try {
-            read(value -> true);
+            read();
         } catch (ApiException e) {
             return List.of("Warning: _schemas could not be searched for texts of release 0.5.0, which Confluent's"
                     + " registry may not find. " + e.getMessage());
@@ -66,16 +65,6 @@ public final class FormerTextSurvey {
         return lines;
     }
 
-    /**
-     * The numbers of the versions that release 0.5.0 may not find, by subject.
-     *
-     * @throws ApiException if the topic cannot be read
-     */
-    public SortedMap<String, Set<Integer>> respelled() {
-        read(value -> value.containsKey(FormerTexts.RESPELLED_MARK));
-        return bySubject(live.stream());
-    }
-
     private static SortedMap<String, Set<Integer>> bySubject(Stream<VersionKey> keys) {
         var found = new TreeMap<String, Set<Integer>>();
         keys.forEach(key ->
@@ -83,9 +72,8 @@ public final class FormerTextSurvey {
         return found;
     }
 
-    private void read(Predicate<Map<String, Object>> isKept) {
-        new SchemaTopicReader(client)
-                .read(bound(LogBound.START), bound(LogBound.HIGH_WATERMARK), entry -> apply(entry, isKept));
+    private void read() {
+        new SchemaTopicReader(client).read(bound(LogBound.START), bound(LogBound.HIGH_WATERMARK), this::apply);
     }
 
     private long bound(LogBound bound) {
@@ -94,13 +82,13 @@ public final class FormerTextSurvey {
                 .getOrDefault(SchemaTopicReader.PARTITION, 0L);
     }
 
-    private void apply(RegistryEntry entry, Predicate<Map<String, Object>> isKept) {
+    private void apply(RegistryEntry entry) {
         var subject = String.valueOf(entry.key().get("subject"));
         if (entry.type().equals("SCHEMA") && entry.key().get("version") instanceof Integer number) {
             var key = new VersionKey(subject, number);
             versions.remove(key);
             live.remove(key);
-            if (entry.value().get("schema") instanceof String && isKept.test(entry.value())) {
+            if (entry.value().get("schema") instanceof String) {
                 versions.put(key, entry.value());
                 if (!Boolean.TRUE.equals(entry.value().get("deleted"))) {
                     live.add(key);
