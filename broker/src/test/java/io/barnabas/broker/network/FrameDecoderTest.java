@@ -17,7 +17,6 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -360,8 +359,7 @@ class FrameDecoderTest {
 
     @Test
     void aSocketIsReadSeveralTimesATurn() {
-        var reads = (RecvByteBufAllocator.ExtendedHandle)
-                new FrameReads(channel.pipeline().get(FrameDecoder.class)).newHandle();
+        var reads = new FrameReads(channel.pipeline().get(FrameDecoder.class)).newHandle();
         reads.reset(channel.config());
         for (int read = 1; read <= 16; read++) {
             reads.incMessagesRead(1);

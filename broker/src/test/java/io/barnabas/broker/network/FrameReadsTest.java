@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class FrameReadsTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private boolean readsLittle;
-    private final RecvByteBufAllocator.ExtendedHandle handle = (RecvByteBufAllocator.ExtendedHandle)
+    private final RecvByteBufAllocator.ExtendedHandle handle =
             FrameReads.ofCiphertext(() -> readsLittle).newHandle();
 
     @Test

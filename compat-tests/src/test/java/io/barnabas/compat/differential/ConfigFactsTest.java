@@ -25,6 +25,7 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -98,6 +99,7 @@ class ConfigFactsTest {
     }
 
     @Test
+    @Tag("slow")
     void describedBrokerTopicAndGroupAreTheSame() {
         var kafka = new KafkaConfig(new HashMap<>(STOCK), false);
         var helper = new ConfigHelper(
@@ -154,8 +156,7 @@ class ConfigFactsTest {
             var type = entry.type() == null ? 0 : entry.type().id();
             actual.put(
                     entry.name(),
-                    line(entry.value(), entry.source().id(), entry.readOnly(), entry.sensitive(), type)
-                            + synonyms);
+                    line(entry.value(), entry.source().id(), entry.readOnly(), entry.sensitive(), type) + synonyms);
         });
         assertEquals(lines(expected), lines(actual));
     }

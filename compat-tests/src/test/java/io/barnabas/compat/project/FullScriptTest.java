@@ -153,7 +153,11 @@ class FullScriptTest {
         assertEquals(List.of("AIT", "AIT", "BIT", "CIT", "DIT"), classesRun());
         var draws = calls().stream().map(call -> call.split(" ", -1)[1]).collect(Collectors.toSet());
         var commit = git("rev-parse", "HEAD").strip();
-        assertEquals(Set.of("-Ddraw=" + Files.readString(dir.resolve("the store/draws/" + commit)).strip()), draws);
+        assertEquals(
+                Set.of("-Ddraw="
+                        + Files.readString(dir.resolve("the store/draws/" + commit))
+                                .strip()),
+                draws);
         assertEquals(List.of("built"), Files.readAllLines(dir.resolve("builds")));
         assertEquals("", git("status", "--porcelain", "--ignored"));
     }
@@ -209,7 +213,8 @@ class FullScriptTest {
     @ValueSource(strings = {"TERM", "KILL"})
     void aKilledRunEndsItsClassesAndGoesOnWhereItWas(String signal) throws Exception {
         var run = startUntilHeld("alpha browser");
-        var held = ProcessHandle.of(Long.parseLong(Files.readString(dir.resolve("held")).strip()))
+        var held = ProcessHandle.of(
+                        Long.parseLong(Files.readString(dir.resolve("held")).strip()))
                 .orElseThrow();
         TestProcesses.succeed("bash", "-c", "kill -" + signal + " " + run.pid());
         run.waitFor();
