@@ -45,6 +45,7 @@ import io.barnabas.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.barnabas.protocol.message.SyncGroupResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Sends requests for each group API in each advertised version. */
+@Tag("slow")
 class EveryGroupVersionIT {
     private static final String TOPIC = "t";
     private static final byte[] ASSIGNMENT = {1, 2, 3};

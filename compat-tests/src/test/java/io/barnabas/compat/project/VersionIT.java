@@ -62,6 +62,18 @@ class VersionIT {
         assertTrue(ours.stream().allMatch(jar -> jar.endsWith("-" + version + ".jar")), ours::toString);
     }
 
+    /** A tree that was built before an update of a library must not run both versions. */
+    @Test
+    void theUnpackedDistributionHasOnlyTheJarsOfTheArchive() throws IOException {
+        var packed = entries("target/barnabas-" + version + ".tgz", "barnabas-" + version);
+        var home = Build.in(Build.SOURCES).distribution();
+        try (var files = Files.walk(home.resolve("libs"))) {
+            var others = files.map(file -> "/" + home.relativize(file))
+                    .filter(name -> name.endsWith(".jar") && !packed.contains(name));
+            assertEquals(List.of(), others.toList());
+        }
+    }
+
     @Test
     void scriptsFindTheFilesOfEarlierReleasesByNameAndByPattern() throws IOException {
         assertEquals(
