@@ -96,8 +96,9 @@
     <test.jvm.agent/>
     <!-- Most tests end before the second compiler pays off, and it would take a core from the other fork. -->
     <test.jvm.tier>1</test.jvm.tier>
-    <!-- JVMs that run test classes side by side. Many tests wait, so three fill two cores. FreePorts has ranges for three. -->
-    <test.forks>3</test.forks>
+    <!-- JVMs that run test classes side by side. FreePorts has ranges for three. The quick tests seldom wait, and each
+         further JVM must load the broker again. The slow ones wait more, so their profiles have three. -->
+    <test.forks>2</test.forks>
     <!-- For each test method and lifecycle method without a @Timeout of its own. -->
     <test.timeout>5m</test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt at its timeout. -->
@@ -669,6 +670,7 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
+        <test.forks>3</test.forks>
         <test.timeout>15m</test.timeout>
         <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
         <test.groups.excluded>long,benchmark</test.groups.excluded>
@@ -696,6 +698,7 @@
       <!-- ./mvnw verify -Plong also runs the tests tagged "long" (soak, chaos, many seeds). -->
       <id>long</id>
       <properties>
+        <test.forks>3</test.forks>
         <test.groups.excluded>benchmark</test.groups.excluded>
         <test.size>full</test.size>
         <kafka.answers>check</kafka.answers>
@@ -708,6 +711,7 @@
       <!-- .ci/run: the quick tests and the slow ones. -->
       <id>ci</id>
       <properties>
+        <test.forks>3</test.forks>
         <test.groups.excluded>long,lint,benchmark</test.groups.excluded>
         <test.size>full</test.size>
         <test.timeout>15m</test.timeout>

@@ -36,6 +36,7 @@ import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Hostile and broken clients get the same answers as from Kafka, and the broker still serves other clients. */
+@Tag("slow")
 class BadInputIT {
     @TempDir
     static Path logDir;

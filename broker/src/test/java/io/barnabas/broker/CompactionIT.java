@@ -23,6 +23,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A running broker compacts logs, even if compaction is only enabled at run time. The remaining records survive a
  * restart.
  */
+@Tag("slow")
 class CompactionIT {
     private static final TopicPartition PARTITION = new TopicPartition("latest", 0);
     private static final int KEYS = 10;

@@ -9,6 +9,7 @@ import java.util.Properties;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Starts a broker with typical configuration files of Apache Kafka. The broker refuses those with security settings
  * that it cannot enforce. {@code compat-tests} starts Apache Kafka with the same files.
  */
+@Tag("slow")
 class ConfigurationFilesIT {
     @TempDir
     Path home;

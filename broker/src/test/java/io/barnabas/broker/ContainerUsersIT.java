@@ -11,6 +11,7 @@ import io.barnabas.broker.controlplane.quorum.ContainerUsers;
 import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.testing.ZooKeeperFiles;
 import io.barnabas.harness.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Restarts nodes with other SCRAM users in the variables of their containers. */
 @Timeout(180)
+@Tag("slow")
 class ContainerUsersIT {
     private static final ScramAlgorithm SCRAM = ScramAlgorithm.SHA_256;
     private static final Map<String, String> FIRST = Map.of("shop", "leaked", "former", "a");

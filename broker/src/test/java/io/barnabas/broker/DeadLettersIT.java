@@ -32,6 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The writer of dead letters, in a cluster of three. Node 1 leads the partitions whose records are given up. */
+@Tag("slow")
 class DeadLettersIT {
     private static final String KEYS = "errors.deadletterqueue.";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -34,6 +34,7 @@ import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A broker with two log directories. The second one fails, at run time or before the start. Another test has a
  * directory that is almost full.
  */
+@Tag("slow")
 class FailedDirIT {
     @TempDir
     Path home;

@@ -28,6 +28,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Checks that a broker reports every metric that the files in config/monitoring and common Kafka dashboards use. */
+@Tag("slow")
 class MonitoringIT {
     private static final Path FILES = Path.of("..", "config", "monitoring");
     private static final Pattern NAME = Pattern.compile("\\b(?:kafka|barnabas|jvm|process)_[a-z0-9_]+");

@@ -39,6 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A request of some hundred kilobytes can name one thing so often that its descriptions would not fit into the memory.
  * The broker describes it once. It closes the connection if the response is too large.
  */
+@Tag("slow")
 class RepeatedNamesIT {
     private static final int TIMES = 200_000;
     private static final int PARTITIONS = 500;

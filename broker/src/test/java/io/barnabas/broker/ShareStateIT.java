@@ -26,6 +26,7 @@ import io.barnabas.protocol.Uuid;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The share coordinator in running brokers. */
+@Tag("slow")
 class ShareStateIT {
     private static final String STATE_TOPIC = "__share_group_state";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

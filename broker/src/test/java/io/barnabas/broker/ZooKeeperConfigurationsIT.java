@@ -34,6 +34,7 @@ import io.barnabas.protocol.message.SaslAuthenticateResponse;
 import io.barnabas.protocol.message.SaslHandshakeRequest;
 import io.barnabas.protocol.message.SaslHandshakeResponse;
 import io.barnabas.storage.testing.Wait;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Starts brokers with configurations for ZooKeeper, alone and as the cluster that their refusals describe. */
 @Timeout(180)
+@Tag("slow")
 class ZooKeeperConfigurationsIT {
     private static final String OPEN = "host.name=127.0.0.1 port=0 ";
     private static final String SECURED =

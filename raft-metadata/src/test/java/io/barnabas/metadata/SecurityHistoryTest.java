@@ -31,12 +31,14 @@ import io.barnabas.protocol.metadata.RemoveDelegationTokenRecord;
 import io.barnabas.protocol.metadata.RemoveUserScramCredentialRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Any order of additions and removals gives the images of a fresh load, also through snapshots and restarts. */
+@Tag("slow")
 class SecurityHistoryTest {
     private static final int SEEDS = 100;
     private static final int STEPS = 60;

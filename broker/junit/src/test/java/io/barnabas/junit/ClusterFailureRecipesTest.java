@@ -2,6 +2,7 @@ package io.barnabas.junit;
 
 import java.util.concurrent.ExecutionException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** The same recipes on three nodes with logins and ACLs. The nodes use the listener of the clients. */
 @WithBarnabas(nodes = 3, users = "shop:secret", acls = "allow shop producer topic:other")
+@Tag("slow")
 class ClusterFailureRecipesTest extends FailureRecipesTest {
     @Test
     void aNewLeader() throws Exception {

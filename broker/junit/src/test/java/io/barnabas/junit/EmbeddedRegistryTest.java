@@ -9,6 +9,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Base64;
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The projects in src/it try the annotation and all formats, with the libraries of the packaged jar. */
+@Tag("slow")
 class EmbeddedRegistryTest {
     @RegisterExtension
     static final BarnabasExtension KAFKA = BarnabasExtension.perClass()

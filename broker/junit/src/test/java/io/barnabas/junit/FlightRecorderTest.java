@@ -5,12 +5,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import jdk.jfr.consumer.RecordingStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The JVM samples threads with SIGUSR2, which JRaft would take for itself. */
 @WithBarnabas
+@Tag("slow")
 class FlightRecorderTest {
     @Test
     void threadsAreSampledWhileABrokerRuns() {

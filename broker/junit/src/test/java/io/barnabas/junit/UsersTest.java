@@ -11,6 +11,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
         nodes = 2,
         users = {"alice@example.org:a \"b\" \\c:d", "bob:secret"},
         acls = {"allow alice@example.org producer topic:orders-*", "deny * write topic:orders-old"})
+@Tag("slow")
 class UsersTest {
     private static final String ALICE = "alice@example.org";
 

@@ -15,6 +15,7 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.harness.FreePorts;
 import io.barnabas.storage.testing.Wait;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** An orchestrator always gets an answer to its health checks. */
 @Timeout(120)
+@Tag("slow")
 class EarlyHealthIT {
     private static final int SLOW_CLIENTS = 200;
 

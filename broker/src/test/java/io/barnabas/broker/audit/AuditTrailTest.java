@@ -43,6 +43,7 @@ import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.audit.AuditLines.fields;
@@ -109,6 +110,7 @@ class AuditTrailTest {
     }
 
     @Test
+    @Tag("slow")
     void otherUsersCannotUseUpTheLineOfAResetOrOfATimeout() throws IOException {
         var timeout = AuditOutcome.of(ErrorCode.REQUEST_TIMED_OUT);
         for (int i = 0; i < 12_000; i++) {
@@ -134,6 +136,7 @@ class AuditTrailTest {
     }
 
     @Test
+    @Tag("slow")
     void theChangesOfOneUserLeaveRoomInTheQueueForThoseOfAnother() throws Exception {
         var recovered = new CompletableFuture<Void>();
         var written = new ByteArrayOutputStream() {
@@ -198,6 +201,7 @@ class AuditTrailTest {
 
     /** With a search through all equal hashes for each name, this takes minutes. */
     @Test
+    @Tag("slow")
     void namesWithEqualHashesAreNotSlow() {
         var request = new AlterConfigsRequest();
         var response = new AlterConfigsResponse();

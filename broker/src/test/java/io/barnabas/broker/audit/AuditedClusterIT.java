@@ -17,6 +17,7 @@ import io.barnabas.protocol.wire.WireWriter;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import static io.barnabas.broker.audit.AuditLines.fields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A change gets one line in the whole cluster, whichever way it takes to the controller. */
+@Tag("slow")
 class AuditedClusterIT {
     private static final int VERSION = 7;
 

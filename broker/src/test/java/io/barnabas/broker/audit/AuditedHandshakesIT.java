@@ -15,6 +15,7 @@ import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.storage.testing.Wait;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static io.barnabas.broker.audit.AuditLines.fields;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+@Tag("slow")
 class AuditedHandshakesIT {
     @Test
     void aClientWithoutACertificateGetsALine(@TempDir Path dir) throws Exception {

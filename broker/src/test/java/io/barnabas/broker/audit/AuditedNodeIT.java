@@ -71,6 +71,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What real clients leave in the audit log of a secured node. Anonymous clients have no permission there. */
+@Tag("slow")
 class AuditedNodeIT {
     private static final String SECRET = "s3cr3t";
     private static final String ADMIN = "admin:" + SECRET;

@@ -10,6 +10,7 @@ import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.ReplicaMove;
 import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.protocol.tier.StoreAccess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.balance.BalanceWorld.ABSENT_S;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("slow")
 class BalanceRulesTest {
     private static final int LONG_S = 2 * PAUSE_S;
 

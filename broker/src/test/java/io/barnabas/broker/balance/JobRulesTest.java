@@ -9,6 +9,7 @@ import io.barnabas.broker.planner.ThrottleRates;
 import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.protocol.tier.StoreAccess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -118,6 +119,7 @@ class JobRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void noSingleDiskIsFilledBeyondTheLimit() {
         int moved = 0;
         int left = 0;

@@ -37,6 +37,7 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +164,7 @@ class ClientTelemetryIT {
 
     @ParameterizedTest
     @MethodSource("io.barnabas.harness.TricklingServer#beginnings")
+    @Tag("slow")
     void abortingEndsAResponseThatTrickles(String beginning) throws Exception {
         try (var server = new TricklingServer(beginning)) {
             var endpoint = new OtlpHttpEndpoint(

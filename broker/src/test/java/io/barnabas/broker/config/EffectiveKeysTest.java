@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Checks that the code reads each key that has an effect: by its own name, or by the name of the topic key whose
  * default it is.
  */
+@Tag("slow")
 class EffectiveKeysTest {
     /** Files that name keys without acting on them. */
     private static final Set<String> TABLES =

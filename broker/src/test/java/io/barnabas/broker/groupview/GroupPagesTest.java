@@ -4,6 +4,7 @@ import java.nio.file.Path;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class GroupPagesTest {
     }
 
     @Test
+    @Tag("slow")
     void aShardThatDoesNotRespondIsReported() throws Exception {
         world.block(3);
         assertEquals(503, pages.page("/groups", null).status());

@@ -24,6 +24,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class LagsTest {
 
     /** Waiting for each shard in turn would take too long, so after some time the remaining shards are skipped. */
     @Test
+    @Tag("slow")
     void waitingForSilentShardsIsLimited() throws Exception {
         world.topic(LogConfig.DEFAULTS);
         for (int i = 0; i < 100; i++) {

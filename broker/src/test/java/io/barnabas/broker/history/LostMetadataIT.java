@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Brokers keep their records when their only controller comes back empty or from a backup (docs/guides/recover.md). */
 @Timeout(300)
 @Tag("suite-cluster")
+@Tag("slow")
 class LostMetadataIT {
     private static final int CONTROLLER = 1;
     private static final int BROKER = 2;

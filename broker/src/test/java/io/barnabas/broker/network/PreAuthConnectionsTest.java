@@ -44,6 +44,7 @@ import io.barnabas.protocol.wire.WireWriter;
 import io.barnabas.storage.runtime.Clock;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.network.GuardedListener.PASSWORD;
@@ -58,6 +59,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What connections can take before they log in. */
+@Tag("slow")
 class PreAuthConnectionsTest {
     private static final int MOST = 128;
     private static final int MAX_FRAME_BYTES = 512 << 10;

@@ -36,6 +36,7 @@ import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -143,6 +144,7 @@ class RequestOrderIT {
     }
 
     @Test
+    @Tag("slow")
     void requestsWaitWhileTheClientDoesNotReadResponses() throws Exception {
         var large = new MetadataResponse().clusterId("x".repeat(30_000));
         metadata.answersAtOnce = large;
@@ -194,6 +196,7 @@ class RequestOrderIT {
 
     /** Connections are closed even while requests are in progress. */
     @RepeatedTest(20)
+    @Tag("slow")
     void allConnectionsEndWithTheServer() throws Exception {
         var clients = new ArrayList<RawClient>();
         try {

@@ -23,6 +23,7 @@ import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which threads write the records of Produce requests, and who waits if a write stalls. */
+@Tag("slow")
 class StalledWritesTest {
     private static final int VERSION = 9;
     private static final String LARGE = "x".repeat(200_000);

@@ -34,6 +34,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.network.GuardedListener.framed;
@@ -75,6 +76,7 @@ class UserSharesTest {
     }
 
     @Test
+    @Tag("slow")
     void waitingRequestsMakeRoom() {
         var waiting = heartbeat(WAITS, 30_000);
         while (send(connect("greedy"), waiting).isOpen()) {

@@ -32,6 +32,7 @@ import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.remote.ObjectStore.StoredObject;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The store for S3 with servers that stall, lie and fail. */
+@Tag("slow")
 class FaultyS3Test {
     /** More than the buffers of two sockets hold. */
     private static final int LARGE_BYTES = 32 << 20;

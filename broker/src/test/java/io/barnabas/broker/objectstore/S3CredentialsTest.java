@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import io.barnabas.storage.remote.ObjectStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class S3CredentialsTest {
     }
 
     @Test
+    @Tag("slow")
     void keysComeFromTheConfiguration() throws IOException {
         setProperty("aws.region", "ap-south-1");
         setProperty("aws.useFipsEndpoint", "true");
@@ -94,6 +96,7 @@ class S3CredentialsTest {
     }
 
     @Test
+    @Tag("slow")
     void aProfileMayBeUntidyAndMayChange() throws IOException {
         Files.delete(directory.resolve("config"));
         var text = "\uFEFF[default]\r\nAWS_ACCESS_KEY_ID = \"First\"\r\nAWS_SECRET_ACCESS_KEY='s'\r\n";

@@ -10,6 +10,7 @@ import java.util.logging.Level;
 
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.harness.TestProcesses;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The SDK and its HTTP client log what they send. The set-up of a broker's log needs a process of its own. */
+@Tag("slow")
 class SecretsInLogTest {
     private static final String SECRET = "hunter2";
     private static final String ASSUMED_ROLE = """

@@ -21,6 +21,7 @@ import io.barnabas.protocol.message.ListTransactionsRequest;
 import io.barnabas.protocol.message.ListTransactionsResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class ClientPatternsIT {
 
     /** Its matches take ten billion steps, which no machine does within the budget. */
     @Test
+    @Tag("slow")
     void aMatchThatTakesTooLongIsRefused() throws Exception {
         for (int i = 0; i < 20; i++) {
             beginProducer("x".repeat(32_000) + i);

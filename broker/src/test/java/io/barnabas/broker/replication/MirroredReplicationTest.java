@@ -16,6 +16,7 @@ import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.storage.log.LogView;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Replication of a log that has the leader epochs of another cluster. The test is the fetcher of the mirror. */
+@Tag("slow")
 class MirroredReplicationTest {
     private static final int FIRST_EPOCH = 1_000_007;
     /** Enough for a few requests, but less than a fetch waits for records. */

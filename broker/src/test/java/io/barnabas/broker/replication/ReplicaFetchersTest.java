@@ -12,6 +12,7 @@ import com.sun.management.ThreadMXBean;
 import io.barnabas.broker.partition.Waiters;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** How the partitions of one leader share fetchers. Broker 1 leads and broker 2 follows, on simulated time. */
+@Tag("slow")
 class ReplicaFetchersTest {
     private static final int SOON_MS = 20;
     private static final int SECOND_MS = 1_000;

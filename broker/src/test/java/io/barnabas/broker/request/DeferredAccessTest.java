@@ -21,6 +21,7 @@ import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -187,6 +188,7 @@ class DeferredAccessTest {
 
     @Test
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("slow")
     void namesWithEqualHashCodesTakeNoQuadraticTime() {
         int count = 1 << 16;
         var actions = new HashSet<AclAction>();
@@ -219,6 +221,7 @@ class DeferredAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void theLargestListFitsIntoTheSmallestPoolAndShowsOnlyWhatWasAllowed() {
         poolBytes = HeapShare.AUTHORIZER.bytes(1L << 30, 50 << 20, 1L << 30);
         var names = IntStream.range(0, 1_320_000)

@@ -5,6 +5,7 @@ import java.util.List;
 import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.runtime.StateBudget;
 import io.barnabas.storage.runtime.StatePool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,6 +38,7 @@ class GreedyOwnerTest {
     }
 
     @Test
+    @Tag("slow")
     void deletedStateStillCountsForItsOwner() {
         groups.add(MODEST, BEYOND_RESERVE);
         var room = new ShardMemory(HEAP / 10).roomIn(groups);

@@ -42,6 +42,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.producer.ProducerLedger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests the host with a shard that adds up numbers, on a real log. The test runs the tasks of threads itself. */
+@Tag("slow")
 class ShardHostTest {
     private static final TopicPartition NAME = new TopicPartition("counts", 0);
     private static final Uuid TOPIC_ID = new Uuid(1, 2);

@@ -12,12 +12,14 @@ import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.ListBackupsRequest;
 import io.barnabas.protocol.message.ListBackupsResponse;
 import io.barnabas.protocol.tier.StoreLayout;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Whoever may describe the cluster can list the backups, but must not take the threads that make them. */
+@Tag("slow")
 class BackupListingCostTest {
     private static final int BACKUPS = 20;
     private static final int CLIENTS = 100;

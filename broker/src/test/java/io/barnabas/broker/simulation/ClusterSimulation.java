@@ -35,7 +35,6 @@ import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +45,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * node, and volumes or metadata from a backup.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class ClusterSimulation {
     private static final int FEW = 30;
     private static final int FEW_OF_THREE = 10;
@@ -63,12 +63,12 @@ class ClusterSimulation {
 
     @Test
     void oneBrokerLosesNoAcknowledgedRecords() {
-        run(Kind.ONE_BROKER, SeedRange.of(1, TestSize.of(FEW, 10)));
+        run(Kind.ONE_BROKER, SeedRange.of(1, FEW));
     }
 
     @Test
     void threeBrokersLoseNoAcknowledgedRecords() {
-        run(Kind.THREE_BROKERS, SeedRange.of(1, TestSize.of(FEW_OF_THREE, 3)));
+        run(Kind.THREE_BROKERS, SeedRange.of(1, FEW_OF_THREE));
     }
 
     @Test

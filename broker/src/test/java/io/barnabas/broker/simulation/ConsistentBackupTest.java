@@ -19,6 +19,7 @@ import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BackupJobRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A writer that never rests takes turns among topics, so each record is a position for the one before it. */
+@Tag("slow")
 class ConsistentBackupTest {
     private static final List<String> TOPICS = List.of("first", "second", "third");
     private static final int BACKUPS = 5;

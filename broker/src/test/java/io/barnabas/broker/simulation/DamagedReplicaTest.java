@@ -18,6 +18,7 @@ import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
@@ -27,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Three replicas have the segments 0, 3, 6 and 9 with three batches each, and lose some of that. Node 1 leads. */
+@Tag("slow")
 class DamagedReplicaTest {
     private static final int BATCHES_A_SEGMENT = 3;
     private static final int RECORDS = 12;

@@ -22,6 +22,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A share group rejects records while its dead-letter topic needs node 3, which is down. All times are simulated. */
+@Tag("slow")
 class DeadLetterWaitTest {
     private static final long LOCK_MS = 2_000;
     private static final int OUTAGE_MINUTES = 2;

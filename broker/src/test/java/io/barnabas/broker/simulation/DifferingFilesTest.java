@@ -15,6 +15,7 @@ import io.barnabas.protocol.message.UnregisterBrokerRequest;
 import io.barnabas.protocol.message.UnregisterBrokerResponse;
 import io.barnabas.protocol.tier.BackupName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The files of the brokers disagree on how long the store keeps things. Broker 1 deletes, and has all replicas. */
+@Tag("slow")
 class DifferingFilesTest {
     private static final long PRODUCER = 4_711L << 20;
     private static final String WEEKS = "remote.backup.keep.weeks";

@@ -24,6 +24,7 @@ import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.tier.BackupPhase;
 import io.barnabas.protocol.tier.StoreLayout;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A backup that must wait for one partition, while the cluster goes on. */
+@Tag("slow")
 class DisturbedBackupTest {
     private static final long PRODUCER = 4_711L << 20;
     private static final byte UPLOAD_STEP = 3;

@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * What a cluster costs as it grows: creating topics, idling, writing, a broker that dies, and a rolling restart.
  * {@code bin/bench growth} prints the figures.
  */
+@Tag("slow")
 class GrowthSimulation {
     private static final int PARTITIONS_PER_TOPIC = 100;
     /** How long a process takes to start. The simulation does not know it. */

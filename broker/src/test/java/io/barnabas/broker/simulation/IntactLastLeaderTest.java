@@ -8,11 +8,13 @@ import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** When the last leader may lead again although another replica is away. All times are simulated. */
+@Tag("slow")
 class IntactLastLeaderTest {
     private final ScriptedCluster script = new ScriptedCluster(1, 1);
 

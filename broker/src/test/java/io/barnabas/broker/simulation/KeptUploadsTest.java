@@ -17,12 +17,14 @@ import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.storage.remote.DamageNotes;
 import io.barnabas.storage.remote.UploadName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** An upload stays while a backup or a restore needs it, and no longer. */
+@Tag("slow")
 class KeptUploadsTest {
     private static final long PRODUCER = 4_711L << 20;
     private static final long DELAY_MS = 30_000;

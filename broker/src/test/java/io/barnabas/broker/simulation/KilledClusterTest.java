@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Three replicas are in sync, their nodes end together, and one stays away. All times are simulated. */
+@Tag("slow")
 class KilledClusterTest {
     private ScriptedCluster script;
 

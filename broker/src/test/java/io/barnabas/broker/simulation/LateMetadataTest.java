@@ -34,6 +34,7 @@ import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A confirmed setting holds at once, also on a broker that applies metadata late. That broker leads the partition. All
  * times are simulated.
  */
+@Tag("slow")
 class LateMetadataTest {
     private static final int CONTROLLER = 1;
     private static final int LATE = 3;

@@ -24,6 +24,7 @@ import io.barnabas.protocol.message.BackupJobRequest;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
 import io.barnabas.protocol.message.UpdateFeaturesResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What waits for a store that does not work yet, or no longer, and what goes on without it. */
+@Tag("slow")
 class LateStoreTest {
     private static final long PRODUCER = 4_711L << 20;
     private static final long FOR_GOOD_MS = 86_400_000;

@@ -13,6 +13,7 @@ import io.barnabas.protocol.message.ElectLeadersRequest;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Elections when no replica is known to have all records. All times are simulated. */
+@Tag("slow")
 class MostCompleteLogTest {
     private ScriptedCluster script;
 

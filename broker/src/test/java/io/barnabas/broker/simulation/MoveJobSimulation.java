@@ -37,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * with acks=1 instead. It checks what must always hold by decision 29.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class MoveJobSimulation {
     private static final int FEW = 9;
 

@@ -31,6 +31,7 @@ import io.barnabas.protocol.schema.SchemaTopic;
 import io.barnabas.protocol.schema.SchemaTopicAction;
 import io.barnabas.storage.log.ReadIsolation;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedRegistry.idsIn;
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The promises of decision 75, each in the situation that would break it. */
+@Tag("slow")
 class RegistryStoreTest {
     private static final TopicPartition PARTITION = new TopicPartition(SchemaTopic.NAME, 0);
 

@@ -20,11 +20,13 @@ import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
 import io.barnabas.protocol.message.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Broker 3 dies, and something is in the way of its repair. Each partition has one other replica. */
+@Tag("slow")
 class RepairProgressTest {
     private static final int PARTITIONS = 3;
     private static final int RECORD_BYTES = 1_000;

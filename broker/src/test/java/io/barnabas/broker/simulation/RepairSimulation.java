@@ -23,7 +23,6 @@ import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,12 +38,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * and each cluster comes to rest.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class RepairSimulation {
     private static final int FEW = 8;
 
     @Test
     void clustersRepairThemselvesAndComeToRest() {
-        int moves = run(SeedRange.of(1, TestSize.of(FEW, 3)));
+        int moves = run(SeedRange.of(1, FEW));
         assertTrue(moves > 0 || SeedRange.isOneChosen(), "No seed has moved a replica");
     }
 

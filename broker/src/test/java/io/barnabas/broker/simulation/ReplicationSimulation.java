@@ -20,6 +20,7 @@ import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.InitProducerIdRequest;
 import io.barnabas.protocol.message.InitProducerIdResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedCluster.ACKS_ALL;
@@ -34,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Repeats sequences of failures in which other replicated logs have lost records or stopped working. The comment of
  * each test describes the bug in the other system. After each event, {@link CommittedRecords} compares the replicas.
  */
+@Tag("slow")
 class ReplicationSimulation {
     private ScriptedCluster cluster;
 

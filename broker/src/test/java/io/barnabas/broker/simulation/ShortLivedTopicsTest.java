@@ -12,11 +12,13 @@ import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.message.BackupJobRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Topics that come and go, as those of tests or of replies do. */
+@Tag("slow")
 class ShortLivedTopicsTest {
     private static final int TOPICS = 20;
     private static final long MINUTE_MS = 60_000;

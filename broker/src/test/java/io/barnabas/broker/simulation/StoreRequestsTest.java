@@ -21,6 +21,7 @@ import io.barnabas.broker.tier.TierManager;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Counts what a day costs in the store, with the default settings, if each partition gets a record every five minutes.
  * The system properties {@code partitions} and {@code retention.hours} make the run larger.
  */
+@Tag("slow")
 class StoreRequestsTest {
     private static final int PARTITIONS = Integer.getInteger("partitions", 2);
     private static final long RETENTION_HOURS = Long.getLong("retention.hours", 6);

@@ -13,7 +13,6 @@ import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A seed determines the scenario, its timing and its faults. The README of this module has the command for many seeds.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class TieringSimulation {
     private static final int FEW = Scenario.values().length;
     /** So many seeds may pass before a situation arises. */
@@ -104,7 +104,7 @@ class TieringSimulation {
 
     @Test
     void tieringLosesNothing() {
-        var outcomes = run(SeedRange.of(0, TestSize.of(FEW, FEW / 3)));
+        var outcomes = run(SeedRange.of(0, FEW));
         // Each change of the broker gives a seed another run, so a single one may miss its situation.
         for (var scenario : SeedRange.isOneChosen()
                 ? List.<Scenario>of()

@@ -16,6 +16,7 @@ import io.barnabas.broker.simulation.machines.StoreFaults.Fate;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.storage.remote.UploadName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What leaders do for their uploads by themselves, as time passes. */
+@Tag("slow")
 class UploadCareTest {
     private static final long PRODUCER = 4_711L << 20;
 

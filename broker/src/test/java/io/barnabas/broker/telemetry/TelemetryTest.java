@@ -23,6 +23,7 @@ import io.barnabas.broker.admin.AdminEndpoint;
 import io.barnabas.broker.http.HttpReply;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ProduceResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -138,6 +139,7 @@ class TelemetryTest {
     }
 
     @Test
+    @Tag("slow")
     void aHangingScrapeDoesNotBlockHealthChecks() throws Exception {
         var reached = new CountDownLatch(1);
         var release = new CountDownLatch(1);
@@ -173,6 +175,7 @@ class TelemetryTest {
     }
 
     @Test
+    @Tag("slow")
     void aHangingPageDoesNotBlockHealthChecks() throws Exception {
         var reached = new CountDownLatch(1);
         var release = new CountDownLatch(1);

@@ -40,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the health checks, the metrics and DescribeTiering say about a store that works, and about one that fails. */
 @Tag("suite-tiering")
+@Tag("slow")
 class StoreHealthIT {
     private static final String KAFKAS = "kafka_server_brokertopicmetrics_";
     private static final String ORDERS = "{topic=\"orders\"";

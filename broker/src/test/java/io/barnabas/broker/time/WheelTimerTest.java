@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -43,6 +44,7 @@ class WheelTimerTest {
     }
 
     @Test
+    @Tag("slow")
     void aDelayOfMoreThanOneTurnOfTheWheelIsNotRunAnEarlierTurn() throws Exception {
         var done = new CountDownLatch(1);
         long start = System.nanoTime();

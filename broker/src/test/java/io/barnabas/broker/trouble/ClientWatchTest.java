@@ -15,6 +15,7 @@ import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.ProduceResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -64,6 +65,7 @@ class ClientWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void aMillionClientIdsNeitherGrowTheHeapNorHideOthers() throws Exception {
         refuse(connection("anna", 1), "victim-1", TOO_LARGE);
         refuse(connection("anna", 1), "victim-2", TOO_LARGE);

@@ -51,6 +51,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The page changes only what its visitor may change, and says truly what it has done. Bob may only read "shown". */
+@Tag("slow")
 class PageActionsIT {
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final String PASSWORD = "registry-password";
@@ -153,7 +154,6 @@ class PageActionsIT {
 
     /** Nothing scrapes this broker, so its metrics are never registered. */
     @Test
-    @Tag("slow")
     void theHistoryOfAllTopicsIsKeptUnaskedAndNeedsTheRightOnTheCluster() throws Exception {
         Wait.until("a sample", Duration.ofMinutes(2), () -> get(200, "admin", "history")
                 .contains("ageMs"));

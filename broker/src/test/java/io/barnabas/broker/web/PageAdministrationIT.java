@@ -19,6 +19,7 @@ import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestBroker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The actions on configs, records, groups, schemas, users and ACLs. Bob has only the ACLs that a test gives him. */
+@Tag("slow")
 class PageAdministrationIT {
     private static final String SECRET = "never-shown";
     private static final HttpClient HTTP = HttpClient.newHttpClient();

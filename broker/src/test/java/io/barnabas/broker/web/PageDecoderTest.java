@@ -15,6 +15,7 @@ import io.barnabas.broker.schema.RegistryClient;
 import io.barnabas.broker.schema.SchemaRegistry;
 import io.barnabas.harness.TricklingServer;
 import io.barnabas.protocol.record.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("slow")
 class PageDecoderTest {
     @Test
     void onlyTheFirstPageWaitsForARegistryThatHangs() throws IOException {

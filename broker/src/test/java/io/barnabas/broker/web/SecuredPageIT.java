@@ -54,6 +54,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jose4j.base64url.Base64Url;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The page of a node with TLS, logins and ACLs shows each visitor what this Kafka user may see. */
+@Tag("slow")
 class SecuredPageIT {
     private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -13,6 +13,7 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tier.TieredTopics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The page shows records that only the store has. Each test has its own topic, so that its first fetch is empty. */
+@Tag("slow")
 class TieredPageIT {
     private static Path store;
     private static TestBroker broker;

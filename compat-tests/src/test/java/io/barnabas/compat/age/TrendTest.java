@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,6 +36,7 @@ class TrendTest {
     }
 
     @Test
+    @Tag("slow")
     void aSawtoothIsLevelWhateverItsPeriodAndPhase() {
         for (int period = 2; period <= 90; period++) {
             for (int phase = 0; phase < period; phase++) {

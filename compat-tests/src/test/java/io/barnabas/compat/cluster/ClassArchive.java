@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.barnabas.harness.TestSize;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -32,7 +33,8 @@ final class ClassArchive {
     /** The JVM options that use the archive. The first call creates it. */
     @SuppressWarnings("try") // The lock only has to be held.
     static synchronized List<String> options(Product product) throws IOException {
-        if (!IS_IN_TEST || !product.runsFromClassPath()) {
+        // The quick tests start too few brokers to gain what the archive costs.
+        if (!IS_IN_TEST || TestSize.isSmall() || !product.runsFromClassPath()) {
             return List.of();
         }
         if (!OPTIONS.containsKey(product)) {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
+import io.barnabas.harness.TestSize;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * which shows whether a scenario depends on chance. {@link SetUpsIT} runs them in other set-ups.
  */
 class DifferentialIT {
+    private static final int SMALL_SAMPLE = 20;
+
     /** The APIs of transactions, and those that treat transactional records in a way of their own. */
     private static final List<ApiMessageType> TRANSACTIONAL = List.of(
             ApiMessageType.INIT_PRODUCER_ID,
@@ -48,13 +51,15 @@ class DifferentialIT {
 
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
+        boolean areChosen = !Comparisons.WANTED.pattern().isEmpty();
+        boolean areFew = TestSize.isSmall() && !areChosen;
         var comparisons = new Comparisons(KafkaAnswers.of(getClass()), home, SetUp.ONE_NODE)
-                .of(withoutGroups(), (scenario, lines) -> {
+                .of(areFew ? fewOnOneBroker() : withoutGroups(), (scenario, lines) -> {
                     if (scenario.name().startsWith("txn-")) {
                         lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
                     }
                 });
-        return Comparisons.WANTED.pattern().isEmpty()
+        return !areChosen && !areFew
                 ? Stream.concat(
                         comparisons,
                         Stream.of(DynamicTest.dynamicTest(
@@ -69,6 +74,14 @@ class DifferentialIT {
         return scenarios().stream()
                 .filter(scenario -> !ofGroups.contains(scenario.name()))
                 .toList();
+    }
+
+    /** The recorded answers to these contain no producer ids, which depend on all earlier scenarios. */
+    private static List<Scenario> fewOnOneBroker() {
+        var basic = Stream.of(TopicScenarios.all(), FetchScenarios.all(), OffsetScenarios.all())
+                .flatMap(List::stream)
+                .filter(scenario -> scenario.settings().isEmpty());
+        return TestSize.sample(basic.toList(), SMALL_SAMPLE);
     }
 
     private static void noVersionIsMissing() {

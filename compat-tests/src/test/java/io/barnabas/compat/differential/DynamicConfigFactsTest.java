@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -38,6 +39,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Compares configs that are set at run time with Kafka's own classes: which values are refused, with which messages,
  * and how the others are described.
  */
+@Tag("slow")
 class DynamicConfigFactsTest {
     private static final Map<String, String> STOCK = Map.of(
             "process.roles", "broker,controller",

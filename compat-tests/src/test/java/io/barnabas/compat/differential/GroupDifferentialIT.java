@@ -6,10 +6,12 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Like {@link DifferentialIT}, for the scenarios about groups. */
+@Tag("slow")
 class GroupDifferentialIT {
     @TempDir
     private static Path home;

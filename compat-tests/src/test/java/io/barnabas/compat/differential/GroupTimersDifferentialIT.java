@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * The scenarios about groups that wait for seconds, as for the next resolution of a regular expression. In a class of
  * their own, they wait while {@link GroupDifferentialIT} works.
  */
+@Tag("slow")
 class GroupTimersDifferentialIT {
     private static final Set<String> NAMES =
             Set.of("consumer-regex-and-topics-that-come-later", "consumer-regex-kinds", "consumer-group-configs");

@@ -11,11 +11,13 @@ import io.barnabas.broker.config.TopicConfigs;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Compares the checks of a tiered topic's configs with those of Kafka's own classes, in all combinations. */
+@Tag("slow")
 class TieringFactsTest {
     private static final Map<String, String> NODE = Map.of(
             "process.roles", "broker,controller",

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class SoakRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void warmingUpNoiseAndPeaksAreNoGrowth() {
         for (var resource : Resource.values()) {
             for (int seed = 0; seed < SEEDS; seed++) {
@@ -62,6 +64,7 @@ class SoakRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeakFarBelowTheNoiseOfOneRoundIsGrowth() {
         var perRound = Map.of(
                 Resource.HEAP, 0.05 * MIB,

@@ -11,6 +11,7 @@ import java.util.Properties;
 import io.barnabas.harness.TestProcesses;
 import kafka.docker.KafkaDockerWrapper$;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
@@ -203,6 +204,7 @@ class ImageConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutVariablesTheDefaultsAreUsed() throws Exception {
         assertEquals(kafkas(Map.of()), ours(Map.of()));
     }

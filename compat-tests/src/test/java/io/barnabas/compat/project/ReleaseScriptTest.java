@@ -10,6 +10,7 @@ import io.barnabas.compat.releases.Build;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.harness.TestProcesses.Exit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** When {@code bin/release} keeps its files. It runs in a small repository whose build takes no time. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class ReleaseScriptTest {
     private static final String MAVEN = """
             #!/usr/bin/env bash

@@ -21,6 +21,7 @@ import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -57,6 +58,7 @@ class SpecialValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void barnabasAndKafkaRefuseWhatTheTableSays() {
         var wrong = new ArrayList<String>();
         for (var value : SpecialValue.all()) {

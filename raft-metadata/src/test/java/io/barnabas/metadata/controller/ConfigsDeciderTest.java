@@ -16,6 +16,7 @@ import io.barnabas.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsR
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.RegisterControllerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -332,6 +333,7 @@ class ConfigsDeciderTest {
     /** The controller has one thread for the whole cluster. A slow merge would hold it up for minutes. */
     @Test
     @Timeout(30)
+    @Tag("slow")
     void longListsAreMergedQuickly() {
         var items = IntStream.range(0, 6_000).mapToObj(Integer::toString).toList();
         var topics = IntStream.range(0, 1_000)

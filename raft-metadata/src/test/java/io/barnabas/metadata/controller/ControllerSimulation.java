@@ -26,6 +26,7 @@ import io.barnabas.protocol.message.ElectLeadersRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.UnregisterBrokerRequest;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Random brokers and clients send requests to the deciders. After every decision, the metadata must be valid, and the
  * records in the log must result in the same metadata.
  */
+@Tag("slow")
 class ControllerSimulation {
     private static final int SEEDS = 40;
     private static final int STEPS = 400;

@@ -26,6 +26,7 @@ import io.barnabas.protocol.message.ElectLeadersRequest;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
+@Tag("slow")
 class ControllerTest {
     private static final long PREFERRED_ELECTION_MS = 100_000;
     private static final long UNCLEAN_ELECTION_MS = 300_000;

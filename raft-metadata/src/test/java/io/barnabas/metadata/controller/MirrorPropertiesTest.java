@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.BarnabasVersion;
@@ -29,6 +28,7 @@ import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.metadata.controller.MirrorBench.note;
@@ -53,6 +53,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Sends random requests, many of them outdated, between elections and deletions. {@code -Dseeds=10000} runs more seeds,
  * and {@code -Dseed=7} only one.
  */
+@Tag("slow")
 class MirrorPropertiesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<String> NOTE_KEYS =
@@ -86,7 +87,7 @@ class MirrorPropertiesTest {
     }
 
     private static void forEachSeed(SeedRange.SeededTest property) {
-        SeedRange.of(0, TestSize.of(100, 25)).forEach(property);
+        SeedRange.of(0, 100).forEach(property);
     }
 
     private final class Run {

@@ -20,6 +20,7 @@ import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.metadata.controller.MirrorBench.FIRST_EPOCH;
@@ -311,6 +312,7 @@ class MirrorsDeciderTest {
     }
 
     @Test
+    @Tag("slow")
     void theLargestTopicsPassThroughAllStatesAndAreForgottenInSteps() {
         for (var name : List.of("a", "b")) {
             bench.succeed(request(ADD_TOPICS, ofSource(name, MirrorPartitions.MAX_PARTITIONS)));

@@ -39,6 +39,7 @@ import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
 import io.barnabas.protocol.metadata.RemoveDelegationTokenRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -139,6 +140,7 @@ class SecurityDecidersTest {
     }
 
     @Test
+    @Tag("slow")
     void aclsHaveLimits() {
         assertAclsRefused(ErrorCode.INVALID_REQUEST, createAcls(LATEST, Stream.of(TOO_LONG), "*"));
         assertAclsRefused(ErrorCode.POLICY_VIOLATION, createAcls(LATEST, names(Decision.MAX_RECORDS + 1), "*"));

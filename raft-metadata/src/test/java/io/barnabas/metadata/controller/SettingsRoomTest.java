@@ -42,6 +42,7 @@ import io.barnabas.protocol.metadata.RemoveTopicRecord;
 import io.barnabas.protocol.metadata.RemoveUserScramCredentialRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Broker 2 has the smallest heap, 32 MiB. A third of the 16 MiB beyond its base is the room for all settings. */
+@Tag("slow")
 class SettingsRoomTest {
     private static final short REFUSED = ErrorCode.POLICY_VIOLATION.code();
     private static final String LONG = "v".repeat(1_000);

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import io.barnabas.harness.RandomDraw;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * leaders. While the whole voters are a majority, the damaged one must come back by itself.
  */
 @Timeout(300)
+@Tag("slow")
 class DamagedVoterTest {
     /** Without a leader, this many proposals take longer than two elections. */
     private static final int TWO_ELECTIONS = 45;

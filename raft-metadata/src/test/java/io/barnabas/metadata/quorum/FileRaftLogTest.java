@@ -37,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Compares the log with a simple model, and damages its files. {@code -Dseed=N} repeats a random run. */
 @Tag("suite-simulations")
+@Tag("slow")
 class FileRaftLogTest {
     private static final int SEGMENT_BYTES = 400;
     private static final long TERM = 7;

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The disk of the metadata directory is full. */
 @Timeout(120)
+@Tag("slow")
 class MetadataDiskFullTest {
     private static final long DISK_BYTES = 64L << 20;
     private static final long RESERVE_BYTES = 1 << 20;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.quorum.PowerCutDisk.Loss;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,11 +79,13 @@ class QuorumPowerCutTest {
     }
 
     @Test
+    @Tag("slow")
     void aSingleVoterSurvivesACutBeforeEachDiskOperation() throws Exception {
         cutAtEachOperation(Loss.ALL);
     }
 
     @Test
+    @Tag("slow")
     void aSingleVoterSurvivesCutsThatKeepSomeUnsyncedChanges() {
         SeedRange.of(1, 1).forEach(seed -> cutAtEachOperation(Loss.some(new SplittableRandom(seed))));
     }

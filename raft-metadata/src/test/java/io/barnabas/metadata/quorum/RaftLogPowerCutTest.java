@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.quorum.PowerCutDisk.Loss;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Kills the writer of a log before each of its disk operations, and cuts the power. */
+@Tag("slow")
 class RaftLogPowerCutTest {
     /** Two of these fill a segment. */
     private static final String PADDING = " ".repeat(200);

@@ -22,6 +22,7 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Damages the files of a stopped voter. At its start it must have its vote, and either all that it had stored, or no
  * right to vote.
  */
+@Tag("slow")
 class StartupRepairTest {
     private static final int SEGMENT_BYTES = 400;
     private static final long TERM = 7;

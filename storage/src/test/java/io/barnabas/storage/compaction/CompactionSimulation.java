@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * <p>Run more seeds with {@code -Dseeds=N}, a single one with {@code -Dseed=N}.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class CompactionSimulation {
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger QUIET = Logger.getLogger("io.barnabas.storage");

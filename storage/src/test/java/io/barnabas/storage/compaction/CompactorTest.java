@@ -23,6 +23,7 @@ import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Logs that cannot be compacted are skipped and counted. The others are still compacted. */
+@Tag("slow")
 class CompactorTest {
     private static final long NOW = 1_000_000;
     private static final int RECORDS = 10;

@@ -13,6 +13,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A transaction stays ended when compaction has removed its marker, whichever producer snapshots survive. */
+@Tag("slow")
 class RemovedMarkerTest {
     private static final long DAY_MS = 86_400_000;
     private static final LogConfig CONFIG = LogConfig.builder()

@@ -17,7 +17,6 @@ import java.util.stream.LongStream;
 
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -39,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.fail;
  * <p>Run a single seed with {@code -Dseed=N}. The long test runs as many as {@code -Dseeds=N} says.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class ReplicatedCompactionSimulation {
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger QUIET = Logger.getLogger("io.barnabas.storage");
@@ -62,11 +62,9 @@ class ReplicatedCompactionSimulation {
 
     @Test
     void replicasShowTheLatestCommittedValues() {
-        SeedRange.of(0, TestSize.of(FIXED_SEEDS, 2)).stream().forEach(ReplicatedCompactionSimulation::runSeed);
+        SeedRange.of(0, FIXED_SEEDS).stream().forEach(ReplicatedCompactionSimulation::runSeed);
         if (!SeedRange.isOneChosen()) {
-            new Random(1)
-                    .longs(TestSize.of(RANDOM_SEEDS, 1), 0, Long.MAX_VALUE)
-                    .forEach(ReplicatedCompactionSimulation::runSeed);
+            new Random(1).longs(RANDOM_SEEDS, 0, Long.MAX_VALUE).forEach(ReplicatedCompactionSimulation::runSeed);
         }
     }
 

@@ -14,6 +14,7 @@ import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.log.Batches.record;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tombstones and markers that wait for their removal do not put off the compaction that removes them. */
+@Tag("slow")
 class WaitingRecordsTest {
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger QUIET = Logger.getLogger("io.barnabas.storage");

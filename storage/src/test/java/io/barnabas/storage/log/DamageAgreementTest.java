@@ -20,6 +20,7 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.server.storage.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
  * same error. There are two differences. Kafka may return a batch for its first record but not for the later ones, and we
  * return it for all of them. Where a wrong offset or length makes Kafka skip records, we return an error.
  */
+@Tag("slow")
 class DamageAgreementTest {
     private static final long NOW = 1_000_000;
     private static final int BATCHES = 12;

@@ -14,7 +14,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.TimestampType;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,8 +36,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  *
  * <p>{@code -Dseeds=N} tries N batches for each codec and topic, and {@code -Dseed=N} repeats one.
  */
+@Tag("slow")
 class DamagedRecordsAgreementTest {
-    private static final SeedRange SEEDS = SeedRange.of(0, TestSize.of(400, 80));
+    private static final SeedRange SEEDS = SeedRange.of(0, 400);
     private static final int LEADER_EPOCH = 3;
     private static final long HOUR_MS = 3_600_000;
     private static final String STORED = "stored";

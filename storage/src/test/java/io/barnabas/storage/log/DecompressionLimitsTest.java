@@ -14,6 +14,7 @@ import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ class DecompressionLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPlainlyEncodedRecordIsCompressedAgainWhateverItsSize() throws IOException {
         int sizeBytes = (int) Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 16);
         var config = LogConfig.builder()

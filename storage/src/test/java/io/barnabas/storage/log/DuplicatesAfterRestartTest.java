@@ -18,6 +18,7 @@ import io.barnabas.storage.store.StoredLogs;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.log.Batches.record;
@@ -172,6 +173,7 @@ class DuplicatesAfterRestartTest {
 
     /** The snapshot that the move wrote is on the disk. The truncation must delete it durably. */
     @Test
+    @Tag("slow")
     void aPowerLossDoesNotRestoreDeletedSnapshots() throws Exception {
         for (int seed = 1; seed <= 50; seed++) {
             sent.clear();

@@ -11,6 +11,7 @@ import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.log.Batches.record;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * The search for batches that the newest producer snapshot lacks must read little, and the log must open even if the
  * search fails.
  */
+@Tag("slow")
 class EarlierBatchSearchTest {
     private static final long NOW = 1_000_000;
     private static final int IN_FLIGHT = 5;

@@ -14,6 +14,7 @@ import io.barnabas.protocol.record.TimestampType;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.store.StoredLogs;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class StoredAsAskedTest {
     }
 
     @Test
+    @Tag("slow")
     void theTopicsCompressionLevelIsUsed() throws Exception {
         var levels = Map.of(
                 Compression.GZIP,

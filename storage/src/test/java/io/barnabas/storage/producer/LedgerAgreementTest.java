@@ -32,6 +32,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Passes the same batches to Kafka's producer state and to ours. Both must accept the same batches and have the same
  * open transactions and snapshots.
  */
+@Tag("slow")
 class LedgerAgreementTest {
     private static final SeedRange SEEDS = SeedRange.of(1, 30);
     private static final int STEPS = 400;

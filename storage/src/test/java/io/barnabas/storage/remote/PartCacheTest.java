@@ -12,6 +12,7 @@ import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.store.StoredLogs;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.remote.TieredLogs.NOW_MS;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The log has one upload of four parts, each with eight batches of one record. The cache holds two parts. */
+@Tag("slow")
 class PartCacheTest {
     private static final int PARTS = 4;
     private static final int PER_PART = 8;

@@ -20,6 +20,7 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.store.StoredLogs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A copy has all records of the intact objects, each with the outcome that its transaction had. */
+@Tag("slow")
 class UploadCopierTest {
     private static final long NOW_MS = TieredLogs.NOW_MS;
 

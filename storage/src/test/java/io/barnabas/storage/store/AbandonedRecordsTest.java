@@ -20,6 +20,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.log.Batches.record;
@@ -127,6 +128,7 @@ class AbandonedRecordsTest {
 
     /** The second attempt may make another stray log. */
     @Test
+    @Tag("slow")
     void aKillAtAnyStepLosesNoRecord() throws IOException {
         store.close();
         var before = disk;

@@ -14,7 +14,6 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -27,6 +26,7 @@ import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  *
  * <p>Run more seeds with {@code -Dseeds=N}, a single one with {@code -Dseed=N}.
  */
+@Tag("slow")
 class CrashSimulationTest {
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger QUIET = Logger.getLogger("io.barnabas.storage");
@@ -58,7 +59,7 @@ class CrashSimulationTest {
     @Test
     void aLogContainsTheBeginningOfWhatWasWritten() {
         QUIET.setLevel(SeedRange.isOneChosen() ? null : Level.OFF);
-        var seeds = SeedRange.of(1, TestSize.of(200, 50));
+        var seeds = SeedRange.of(1, 200);
         var swaps = new AtomicInteger();
         seeds.forEach(seed -> {
             var run = new Run(seed);

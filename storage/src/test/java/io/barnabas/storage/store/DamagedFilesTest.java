@@ -23,6 +23,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
  * Damages one small file after a clean shutdown. The next start must find the lost information in the log itself, so
  * that the log answers every request as before.
  */
+@Tag("slow")
 class DamagedFilesTest {
     private static final long NOW = 1_000_000;
     private static final int ROUNDS = 40;

@@ -15,6 +15,7 @@ import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -140,6 +141,7 @@ class JournalDiskFullTest {
     }
 
     @Test
+    @Tag("slow")
     void noRecordIsLostAndNoDeletedOneReappears() throws Exception {
         SEEDS.forEach(seed -> run(new Random(seed)));
     }

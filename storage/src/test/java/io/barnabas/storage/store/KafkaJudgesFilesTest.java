@@ -22,6 +22,7 @@ import io.barnabas.storage.log.TimestampOffset;
 import io.barnabas.storage.recovery.LogLoader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ class KafkaJudgesFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void theSameWritesLeaveTheSameFiles() throws IOException {
         writeOurs().close();
         var theirs = kafka.open(kafkasPartition(), KAFKA_CONFIG, true);

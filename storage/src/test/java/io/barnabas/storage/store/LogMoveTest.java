@@ -30,6 +30,7 @@ import io.barnabas.storage.move.Swaps;
 import io.barnabas.storage.segment.Segment;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Moves one log step by step. {@link CrashSimulationTest} combines moves with all other operations. */
+@Tag("slow")
 class LogMoveTest {
     private static final long NOW = 1_000_000;
     private static final LogConfig CONFIG =

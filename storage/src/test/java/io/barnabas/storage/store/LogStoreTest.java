@@ -28,6 +28,7 @@ import io.barnabas.storage.producer.AbortedTransaction;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -422,6 +423,7 @@ class LogStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void manyPartitionsKeepFewFilesOpen() throws IOException {
         var store = StoredLogs.open(new RealDisk(), LogConfig.DEFAULTS, directory);
         for (int i = 0; i < 300; i++) {

@@ -26,6 +26,7 @@ import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +141,7 @@ class ManyPartitionsTest {
     /** Before some of the stops the process was killed, so that the page cache has more than the disk. */
     @ParameterizedTest
     @ValueSource(ints = {1, Integer.MAX_VALUE})
+    @Tag("slow")
     void aPowerLossAfterAStopLosesNothing(int minLogs) throws IOException {
         bulkFlushLogs = minLogs;
         for (long seed : SeedRange.of(0, TestSize.of(100, 20)).stream().toArray()) {
@@ -237,6 +239,7 @@ class ManyPartitionsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPowerLossAtAnyStepOfABulkFlushIsRecovered() throws IOException {
         bulkFlushLogs = 1;
         var random = new Random(1);

@@ -20,6 +20,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.move.MoveThreads;
 import io.barnabas.storage.move.Swaps;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * move must complete when there is space again.
  */
 @Timeout(120)
+@Tag("slow")
 class MoveDiskFullTest {
     private static final long NOW = 1_000_000;
     private static final LogConfig CONFIG =

@@ -14,6 +14,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.producer.AbortedTransaction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.storage.log.Batches.record;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Cuts the power while a log is copied to another log directory. */
+@Tag("slow")
 class MovePowerLossTest {
     private static final long NOW = 1_000_000;
     private static final LogConfig CONFIG = LogConfig.builder().build();

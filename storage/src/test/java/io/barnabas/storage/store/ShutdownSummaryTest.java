@@ -19,6 +19,7 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -158,6 +159,7 @@ class ShutdownSummaryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aLogIsReadAfterAnyOfItsFilesHasChanged(FileChange change) throws IOException {
         var names = List.of(
                 SEGMENT + ".log",

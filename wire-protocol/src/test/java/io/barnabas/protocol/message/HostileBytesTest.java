@@ -12,6 +12,7 @@ import io.barnabas.harness.RandomDraw;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Decodes invalid bytes. Decoding must throw only the one exception for this purpose, and must not allocate much more
  * memory than there are bytes.
  */
+@Tag("slow")
 class HostileBytesTest {
     private static final long SEED = RandomDraw.seed();
     private static final int INPUTS = Integer.getInteger("messages", 60);

@@ -7,6 +7,7 @@ import java.util.Random;
 
 import com.sun.management.ThreadMXBean;
 import io.barnabas.harness.SeedRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Reads damaged records. This must throw only the one exception for this purpose, and must not allocate much more
  * memory than there are bytes.
  */
+@Tag("slow")
 class DamagedRecordsTest {
     private static final int ROUNDS = Integer.getInteger("rounds", 1_500);
     private static final long SLACK_BYTES = 2 << 20;

@@ -18,6 +18,7 @@ import net.jpountz.lz4.LZ4FrameOutputStream.FLG;
 import net.jpountz.xxhash.XXHashFactory;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyOutputStream;
@@ -283,6 +284,7 @@ class FramingAgreementTest {
     }
 
     @Test
+    @Tag("slow")
     void zstd() throws IOException {
         var common = written(ZstdOutputStream::new, RECORDS);
         common(Compression.ZSTD, "a stream", common);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -54,6 +55,7 @@ class FewerTradesTest {
 
     /** Broker 0 would lead half of all partitions. There are far more ways to relieve it than a search can try. */
     @Test
+    @Tag("slow")
     void aSearchThatUsesUpItsBudgetLeavesTheLeadersEven() {
         List<String> topics = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.planner.RandomLayouts.Racks;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,8 +18,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Properties of plans for random clusters. {@code -Dseeds=N} tries more of them. */
+@Tag("slow")
 class PlannerPropertiesTest {
-    private static final SeedRange SEEDS = SeedRange.of(0, TestSize.of(200, 30));
+    private static final SeedRange SEEDS = SeedRange.of(0, 200);
 
     @Test
     void countsDifferByAtMostOneWithEqualRacksOrNone() {

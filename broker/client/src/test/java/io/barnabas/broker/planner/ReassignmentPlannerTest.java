@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.planner.RandomLayouts.GIB;
@@ -106,6 +107,7 @@ class ReassignmentPlannerTest {
     }
 
     @Test
+    @Tag("slow")
     void aHundredBrokersTakeAtMostATenthMoreCopiesThanALowerBound() {
         ClusterLayout layout = LargeLayouts.TOPICS_OF_100.with(2_000);
         ReassignmentPlan plan = ReassignmentPlanner.balance(layout);

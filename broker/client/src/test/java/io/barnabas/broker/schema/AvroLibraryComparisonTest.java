@@ -13,6 +13,7 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.message.BinaryMessageEncoder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.SchemaSamples.avro;
@@ -28,6 +29,7 @@ class AvroLibraryComparisonTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Test
+    @Tag("slow")
     void jsonAndBytesAreThoseOfTheLibrary() {
         SeedRange.of(1, 10).stream().forEach(seed -> {
             var random = new RandomAvro(seed);

@@ -20,6 +20,7 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.SchemaChecks.findings;
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Where we call a seeded pair compatible, the reader's library must read the writer's data. */
+@Tag("slow")
 class CompatiblePairsTest {
     private static final int PAIRS = Integer.getInteger("schema.pairs", 600);
     private static final long SEED = SeedRange.single(1);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.text.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.SchemaSamples.refused;
@@ -12,6 +13,7 @@ import static io.barnabas.broker.schema.SchemaSamples.roundTrip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+@Tag("slow")
 class JsonPatternsTest {
     private static SchemaCodec withPattern(String pattern) {
         var schema = new StringBuilder();

@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The registry admits a schema by an estimate, which must cover what the parsed schema really holds. */
+@Tag("slow")
 class ParsedSizeTest {
     private static final int ITEMS = 2_000;
 

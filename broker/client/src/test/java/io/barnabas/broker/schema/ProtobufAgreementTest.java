@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.barnabas.harness.SeedRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.JsonForm.PLAIN;
@@ -17,6 +18,7 @@ import static io.barnabas.broker.schema.SchemaSamples.proto;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+@Tag("slow")
 class ProtobufAgreementTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 

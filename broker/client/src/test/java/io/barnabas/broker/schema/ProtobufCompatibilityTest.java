@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class ProtobufCompatibilityTest {
             A a=1; oneof o { B b=2; }         | oneof o { A a=1; B b=2; }         | M.a FIELD_MOVED_TO_EXISTING_ONEOF
             extensions 9; extend M { A a=9; } | extensions 9; extend M { E a=9; } | M.a FIELD_KIND_CHANGED
             """)
+    @Tag("slow")
     void aChangeIsJudgedByItsRule(String writer, String reader, String expected) {
         assertEquals(Objects.toString(expected, ""), findings(withFields(reader), withFields(writer)));
     }
@@ -120,6 +122,7 @@ class ProtobufCompatibilityTest {
     }
 
     @Test
+    @Tag("slow")
     void pairsOfNamesakesAreLimited() {
         assertEquals(SchemaIncompatibility.CHECK_NOT_FINISHED, findings(cycleOfNamesakes(500), cycleOfNamesakes(501)));
     }
@@ -139,6 +142,7 @@ class ProtobufCompatibilityTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongCycleOfTypesIsFollowedOnce() {
         var chain = "message A { T0 a=1; }"
                 + repeated(3_000, "", i -> "message T%d { T%d a=1; T%<d b=2; }".formatted(i, i + 1));

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Without its limit, each of these would run for hours or fill the heap. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class SchemaCheckLimitsTest {
     private static final String NOT_FINISHED = SchemaIncompatibility.CHECK_NOT_FINISHED;
 

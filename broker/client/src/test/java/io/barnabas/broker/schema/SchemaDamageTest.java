@@ -10,6 +10,7 @@ import io.barnabas.harness.SeedRange;
 import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.SchemaSamples.avro;
@@ -32,6 +33,7 @@ class SchemaDamageTest {
     private static final String LONG_NAME = "n".repeat(400_000);
 
     @Test
+    @Tag("slow")
     void damageGivesAResultOrARefusal() {
         SeedRange.of(1, TestSize.of(10, 2)).stream().forEach(seed -> {
             try {
@@ -157,6 +159,7 @@ class SchemaDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void exponentialWorkEnds() {
         var doubling = "{'type':'record','name':'R0','fields':[]}";
         for (int i = 1; i < 30; i++) {
@@ -178,6 +181,7 @@ class SchemaDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void itemsWithOneHashDoNotStall() {
         var codec = jsonSchema("{'uniqueItems':true}");
         refused("unique", codec, "[[1],[1]]");
@@ -192,6 +196,7 @@ class SchemaDamageTest {
     }
 
     @Test
+    @Tag("slow")
     void aPatternThatBacktracksEnds() {
         refused("too long", jsonSchema("{'pattern':'^(.*a){30}$'}"), "'" + "a".repeat(60) + "b'");
     }

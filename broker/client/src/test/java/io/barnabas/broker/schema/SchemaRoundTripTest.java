@@ -16,6 +16,7 @@ import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.schema.SchemaSamples.avro;
@@ -199,6 +200,7 @@ class SchemaRoundTripTest {
     }
 
     @Test
+    @Tag("slow")
     void ordinaryLargeRecordsFit() {
         var rows = "{'rows':[" + repeated(20_000, ",", i -> "{'id':" + i + ",'name':'" + "x".repeat(50) + "'}") + "]}";
         roundTrip(

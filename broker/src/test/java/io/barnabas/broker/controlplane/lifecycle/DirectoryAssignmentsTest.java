@@ -31,6 +31,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -238,6 +239,7 @@ class DirectoryAssignmentsTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailedAssignmentDoesNotDelayTheOthers() {
         locateMany();
         answer(Map.of());
@@ -252,6 +254,7 @@ class DirectoryAssignmentsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyAssignmentsAreSplitIntoSeveralRequests() {
         locateMany();
         var directories = new TreeMap<Integer, Uuid>();

@@ -29,12 +29,14 @@ import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A node that is not a voter fetches the metadata from three controllers. */
+@Tag("slow")
 class MetadataFeedTest {
     private static final String CLUSTER = "c";
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * random events end, every member must get into a stable group.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class GroupShardSimulation {
     private static final int SEEDS = 200;
 

@@ -12,6 +12,7 @@ import io.barnabas.broker.coordinator.group.share.StateWork;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.coordinator.group.topics.TopicFacts;
 import io.barnabas.broker.coordinator.share.ShareKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.coordinator.group.ShareDriver.GROUP;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Random members, administrators, topics, failures of the share coordinator, fail-overs and compaction. */
+@Tag("slow")
 class ShareGroupEventsTest {
     private static final int SEEDS = 200;
     private static final int STEPS = 150;

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
 import io.barnabas.protocol.ErrorCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Members of a streams group come and go in a seeded order, lose responses and are slow to give up tasks, while the log
  * is compacted and loaded again. No task may run twice, and in the end every task must run.
  */
+@Tag("slow")
 class StreamsReconciliationTest {
     private static final int PARTITIONS = 7;
 

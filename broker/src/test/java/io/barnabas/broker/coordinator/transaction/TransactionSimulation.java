@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * must be usable.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class TransactionSimulation {
     private static final int SEEDS = 300;
 

@@ -45,6 +45,7 @@ import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Which thread reads which records, and how. Partitions 0 and 1 are in two log directories. */
+@Tag("slow")
 class ColdReadsTest {
     private static final int MIB = 1 << 20;
     private static final int LARGE = 500_001;

@@ -38,6 +38,7 @@ import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Consumers and a follower fetch many more partitions than there are file descriptors for logs. */
+@Tag("slow")
 class FetchDescriptorsTest {
     private static final int MAX_OPEN_FILES = 8;
     private static final int FOLLOWER = 2;

@@ -17,12 +17,14 @@ import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.testing.Wait;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A refusal ends between the first two batches of a producer, which it has sent without waiting. */
+@Tag("slow")
 class RefusedBatchesIT {
     @TempDir
     Path home;

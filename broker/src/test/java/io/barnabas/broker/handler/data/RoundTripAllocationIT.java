@@ -19,6 +19,7 @@ import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The young generation is sized for what a record costs on its way from a producer to a consumer that waits. */
+@Tag("slow")
 class RoundTripAllocationIT {
     /** Without escape analysis, which tests run without. A warm broker needs less. */
     private static final long MOST_BYTES = 7_400;

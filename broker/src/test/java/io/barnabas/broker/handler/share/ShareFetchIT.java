@@ -61,6 +61,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -77,6 +78,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** ShareFetch and ShareAcknowledge on a running broker. Each test has a topic and a group with its own name. */
 @Timeout(60)
+@Tag("slow")
 class ShareFetchIT {
     private static final byte GROUP_CONFIGS = 32;
     private static final byte SHARE_KEY = 2;

@@ -23,6 +23,7 @@ import io.barnabas.storage.testing.Wait;
 import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The server's clock stands still unless a test moves it, so no connection ends because the machine is slow. */
+@Tag("slow")
 class NettyHttpServerTest {
     private static final HttpLimits LIMITS = HttpLimits.ofAdminPort(8 << 20);
     private static final int MAX_BODY_BYTES = 200_000;

@@ -24,6 +24,7 @@ import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests connections to a real broker, and to nodes that violate the protocol. */
 @Timeout(60)
+@Tag("slow")
 class PeerConnectionsIT {
     private static final int NODE = 2;
     private static final long LONG_MS = 20_000;

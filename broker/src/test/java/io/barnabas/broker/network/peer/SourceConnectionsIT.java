@@ -42,6 +42,7 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Connections to a source that has a listener for each protocol. */
 @Timeout(120)
+@Tag("slow")
 class SourceConnectionsIT {
     private static final long LONG_MS = 60_000;
     private static final int SESSION_MS = 1_500;

@@ -11,6 +11,7 @@ import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which first bytes of a connection get the JDK's engine. They come from strangers. */
+@Tag("slow")
 class CbcFallbackTest {
     private static final String CBC = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
 

@@ -21,6 +21,7 @@ import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestAuthority.Issued;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which changes of its files a listener takes. The test decides when it looks, and what time it is. */
+@Tag("slow")
 class KeyStoreRenewalTest {
     private static final Map<String, String> BETWEEN_BROKERS = Map.of("inter.broker.listener.name", "SSL");
 

@@ -25,6 +25,7 @@ import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestAuthority.Issued;
 import io.netty.pkitesting.CertificateBuilder;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,7 @@ class KeystoreFilesTest {
             JKS,    secret, '',     ''
             PKCS12, secret, secret, ''
             """)
+    @Tag("slow")
     void aPasswordMayBeEmpty(String type, String ofStore, String ofKey, String configuredForKey) throws Exception {
         var store = KeyStore.getInstance(type);
         store.load(null, null);
@@ -104,6 +106,7 @@ class KeystoreFilesTest {
     /** Kafka gives the file itself to Java's key manager. */
     @ParameterizedTest
     @EnumSource(names = {"JKS", "PKCS12"})
+    @Tag("slow")
     void ofSeveralKeysTheSameIsChosenAsFromTheFile(Format format) throws Exception {
         var issued = List.of(node, authority.node("CN=second"), authority.node("CN=third"));
         var usual = List.of("broker", "localhost", "kafka", "Server", "1");

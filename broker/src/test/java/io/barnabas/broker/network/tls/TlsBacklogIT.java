@@ -22,6 +22,7 @@ import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** A consumer reads a backlog from a broker over TLS, so that direct reads supply the bytes that are encrypted. */
+@Tag("slow")
 class TlsBacklogIT {
     private static final int BATCHES = 24;
     private static final int FETCH_BYTES = 1 << 20;

@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Sends ranges of files over TLS, and checks the bytes, the leases and the memory. */
+@Tag("slow")
 class TlsTrafficIT {
     private static final int FILE_BYTES = 1 << 20;
     /** Two chunks of the pool. */
@@ -130,7 +131,6 @@ class TlsTrafficIT {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void largeFetchesOfSlowClientsNeedLittleMemory(Engine engine) throws Exception {
@@ -207,7 +207,6 @@ class TlsTrafficIT {
     }
 
     /** With a client certificate, the first requests arrive while the handshake is still checked. */
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource
     void nothingIsReadWhileARequestWaits(Engine engine) throws Exception {

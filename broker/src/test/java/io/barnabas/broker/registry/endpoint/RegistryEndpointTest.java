@@ -36,6 +36,7 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,7 @@ class RegistryEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void aThousandClientsOfOneUserAreAllServedAfterOneLogin() {
         var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         // Unlike GET, the client does not repeat this after a reset.

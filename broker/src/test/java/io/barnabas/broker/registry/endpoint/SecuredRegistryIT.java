@@ -36,6 +36,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jose4j.base64url.Base64Url;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The registry of a broker with TLS, logins and ACLs. Each user may write the topic of the same name. */
+@Tag("slow")
 class SecuredRegistryIT {
     private static final String LOGIN = "Authorization";
 

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.http.HttpReply;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -89,6 +90,7 @@ class LargeSchemasTest {
 
     /** Two small schemas have many pairs of branches. */
     @Test
+    @Tag("slow")
     void aLongComparisonGetsItsVerdictInTheLargeHeap() {
         Function<Integer, String> anyOf = count -> IntStream.range(0, count)
                 .mapToObj(i -> "{'required':['p" + i + "'],'maxProperties':" + count + "}")

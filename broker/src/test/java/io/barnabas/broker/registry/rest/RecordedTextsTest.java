@@ -7,12 +7,14 @@ import java.util.function.BiConsumer;
 
 import io.barnabas.broker.registry.state.JsonFields;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Compares with the texts that Confluent's registry has stored. The resource says where they came from. */
+@Tag("slow")
 class RecordedTextsTest {
     private static final int PAIRS = 29;
 

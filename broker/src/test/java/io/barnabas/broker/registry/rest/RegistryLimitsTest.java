@@ -12,6 +12,7 @@ import io.barnabas.broker.registry.store.RegistryRoom;
 import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.StateBudget;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ class RegistryLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void storedStateBeyondTheLimitsIsServedButCannotGrow() {
         IntStream.rangeClosed(1, 10_001).forEach(i -> registry.stored("a", i, i, "'schema':$INT"));
         IntStream.rangeClosed(1, 2_000)
@@ -88,6 +90,7 @@ class RegistryLimitsTest {
     /** The requests are small, but each record repeats the subject's text. */
     @ParameterizedTest
     @CsvSource({"1, 60, 48", "300000, 6, 3"})
+    @Tag("slow")
     void aUserHasOnlyItsShareOfTheWritesThatWait(int chars, int requests, int share) {
         registry.define("TEXT", "{'type':'int','a':'" + "x".repeat(chars) + "'}");
         IntStream.range(0, requests).forEach(i -> registry.stored("a", i + 1, 1, "'schema':$TEXT"));
@@ -152,6 +155,7 @@ class RegistryLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aListThatIsTooLargeCanBeReadInParts() {
         int count = 5;
         registry.define("WIDE", "'int'" + " ".repeat((int) (HeapShare.RESPONSE.bytes() / 4 / (count - 1))));

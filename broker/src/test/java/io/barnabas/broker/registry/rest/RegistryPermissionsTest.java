@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,7 @@ class RegistryPermissionsTest {
             WRITE:t WRITE:alias | POST /subjects/alias/versions $LONG
             DELETE:t DELETE:alias | DELETE /subjects/alias
             """)
+    @Tag("slow")
     void aRequestNeedsExactlyItsPermissions(String needed, String request) {
         var all = new ArrayList<>(List.of("ALTER_CONFIGS"));
         for (var operation : List.of("DESCRIBE", "WRITE", "DELETE", "ALTER_CONFIGS")) {

@@ -20,6 +20,7 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.schema.SchemaTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import static io.barnabas.storage.testing.Wait.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The routes on a real broker, whose second life knows only what {@code _schemas} holds. */
+@Tag("slow")
 class RegistryRestartIT {
     private static final Map<String, String> KEYS = Map.of("schema.registry.listeners", "http://127.0.0.1:0");
     private static final String SUBJECT = "/subjects/caf%C3%A9%2Fa+b";

@@ -12,6 +12,7 @@ import io.barnabas.broker.registry.state.SchemaContent;
 import io.barnabas.broker.schema.SchemaLibraries;
 import io.barnabas.broker.schema.SchemaSource;
 import io.barnabas.broker.schema.SchemaType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,6 +166,7 @@ class StoredSchemasTest {
     }
 
     @Test
+    @Tag("slow")
     void noSequenceOfRequestsGivesAnIdASecondSchema() {
         int ids = 0;
         for (int seed = 0; seed < 25; seed++) {

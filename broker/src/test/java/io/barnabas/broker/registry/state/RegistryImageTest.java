@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.registry.state.RegistryKey.KeyType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -198,6 +199,7 @@ class RegistryImageTest {
     }
 
     @Test
+    @Tag("slow")
     void compactionDoesNotChangeTheImageOfAnotherRegistrysLog() {
         for (int seed = 0; seed < 150; seed++) {
             var random = new Random(seed);

@@ -34,6 +34,7 @@ import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -74,6 +75,7 @@ class RulesAgainstKafkaTest {
     private static final byte TOPIC = ResourceType.TOPIC.code();
 
     @Test
+    @Tag("slow")
     void decisionsAreKafkas() throws IOException {
         int[] outcomes = new int[2];
         for (int seed = 0; seed < Integer.getInteger("acl.seeds", 30); seed++) {

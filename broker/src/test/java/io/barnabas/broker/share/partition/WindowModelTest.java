@@ -12,6 +12,7 @@ import io.barnabas.broker.coordinator.share.StateBatch;
 import io.barnabas.broker.share.state.ShareStates.Change;
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.ErrorCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Random fetches, acknowledgements, timeouts, failing writes and new leaders, on a {@link InFlightRecords} and on a model with
  * one entry per offset. {@code -Dseeds=N} runs more of them.
  */
+@Tag("slow")
 class WindowModelTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c");
 

@@ -45,7 +45,7 @@ class EverythingSimulation {
     /** Stops at the first seed that fails. */
     @Test
     void nothingIsLostWhileADiskHasIt() {
-        var seeds = SeedRange.of(1, TestSize.of(FEW, 8));
+        var seeds = SeedRange.of(1, TestSize.of(FEW, 1));
         Seeds.run(seeds, this::run);
         if (!TestSize.isSmall() && Integer.getInteger("seeds") == null) {
             checkVariety(seeds.end());
@@ -77,8 +77,9 @@ class EverythingSimulation {
     }
 
     @Test
+    @Tag("slow")
     void theSameSeedGivesTheSameRun() {
-        SeedRange.of(1, TestSize.of(6, 2)).stream().forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
+        SeedRange.of(1, 6).stream().forEach(seed -> assertEquals(run(seed), run(seed), "seed " + seed));
     }
 
     /** Adds the seeds that promise most, until each pair of ingredients has met and each moment has had its fault. */

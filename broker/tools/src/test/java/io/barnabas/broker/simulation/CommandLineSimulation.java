@@ -25,11 +25,11 @@ import io.barnabas.broker.tool.launch.ShellContext;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs command lines of each family against three simulated nodes, one of which is killed on the way. */
+@Tag("slow")
 class CommandLineSimulation {
     private static final String SERVERS = "--bootstrap-server broker1:9092,broker2:9092,broker3:9092";
     private static final String RECORD = "order-";
@@ -52,7 +53,7 @@ class CommandLineSimulation {
     private Site site;
 
     static LongStream seeds() {
-        return SeedRange.of(1, TestSize.of(3, 1)).stream();
+        return SeedRange.of(1, 3).stream();
     }
 
     @ParameterizedTest

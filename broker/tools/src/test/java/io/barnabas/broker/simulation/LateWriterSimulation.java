@@ -32,12 +32,12 @@ import io.barnabas.broker.tool.mirror.move.FetchLateCommand;
 import io.barnabas.broker.tool.mirror.move.StopSignal;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,6 +45,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Producers that write when the migration does not look. */
+@Tag("slow")
 class LateWriterSimulation {
     private static final long GAP_MS = 25_000;
 
@@ -207,7 +208,7 @@ class LateWriterSimulation {
 
     @Test
     void lateRecordsArriveOnceAndInOrderAlthoughTheFetchIsKilled() {
-        run(TestSize.of(20, 4), run -> {
+        run(20, run -> {
             var place = run.createSpecial(Map.of("max.message.bytes", "200"));
             var forgotten = run.transactionalProducer(run.source);
             run.operator.start();

@@ -10,7 +10,6 @@ import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.harness.NewSeeds;
 import io.barnabas.harness.SeedRange;
-import io.barnabas.harness.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * faults. The README of the broker has the command for many seeds.
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class MirrorSimulation {
     private static final int FEW = 2 * Scenario.values().length;
     private static final int MANY = 10_000;
@@ -74,10 +74,7 @@ class MirrorSimulation {
 
     @Test
     void aMigrationLosesNothing() {
-        var outcomes = run(SeedRange.of(1, TestSize.of(FEW, FEW / 4)));
-        if (!TestSize.isSmall()) {
-            assertScenariosArise(outcomes);
-        }
+        assertScenariosArise(run(SeedRange.of(1, FEW)));
     }
 
     @Test

@@ -34,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * </ul>
  */
 @Tag("suite-simulations")
+@Tag("slow")
 class StandbySimulation {
     private static final int FEW = 20;
     private static final int MANY = 300;

@@ -12,6 +12,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.testing.CapturedLog;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ class DataOwnerIT {
     }
 
     @Test
+    @Tag("slow")
     void handBackAndAdoptKeepTheOwner() throws IOException {
         Broker.start(config, () -> {}).close();
         giveAllToTheService();

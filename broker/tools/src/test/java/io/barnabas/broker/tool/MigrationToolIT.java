@@ -51,6 +51,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests bin/barnabas adopt and hand-back without Apache Kafka: an adoption reads the data that a hand-back has written.
  * {@code MigrationIT} in compat-tests uses data of a real Apache Kafka.
  */
+@Tag("slow")
 class MigrationToolIT {
     private static final String TOPIC = "moved";
 

@@ -13,6 +13,7 @@ import io.barnabas.broker.objectstore.StoreCheck;
 import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.file.RealDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** How the jars of the distribution find the AWS SDK, which is not on their class path. */
+@Tag("slow")
 class S3LibraryIT {
     private static final Path LIBS = Distribution.BIN.resolveSibling("libs");
 

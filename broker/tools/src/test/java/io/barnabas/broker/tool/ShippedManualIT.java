@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.broker.testing.ManualLinks;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +20,7 @@ class ShippedManualIT {
     private static final Path SOURCE = Path.of("../../docs");
 
     @Test
+    @Tag("slow")
     void allLinksAndAnchorsResolve() throws IOException {
         var pages = ManualLinks.pages(HOME);
         assertTrue(pages.contains(HOME.resolve("docs/reference/limits.md")), pages.toString());

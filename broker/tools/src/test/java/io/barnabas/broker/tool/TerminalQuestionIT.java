@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.testing.TestBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The launcher on a real pseudo-terminal, which util-linux's "script" provides. */
+@Tag("slow")
 class TerminalQuestionIT {
     private static final Path SCRIPT = Path.of("/usr/bin/script");
 

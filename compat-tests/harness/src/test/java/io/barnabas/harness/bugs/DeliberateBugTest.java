@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import io.barnabas.harness.TestProcesses;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ class DeliberateBugTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void eachPatchAppliesAndNamesTestsThatExist() throws IOException {
         var tests = new NamedTest.Index(ROOT);
         assertAll(DeliberateBug.all(ROOT).stream().<Executable>map(bug -> () -> {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class PartialBuildTest {
                 "/** A comment. */ class Limits { int most() { return 1; } }",
                 "import java.util.List; class Limits { int most() { return n(List.of()); } private int n(List<?> a) {} }"
             })
+    @Tag("slow")
     void anEditThatOtherClassesCannotSeeLeavesThemAlone(String text) throws IOException {
         rewriteLimitsAfterABuild("class Limits { int most() { return 1; } }", text);
         assertDeletes("Limits");
@@ -142,6 +144,7 @@ class PartialBuildTest {
             @Retention(SOURCE) @interface Limits {} | @Retention(RUNTIME) @interface Limits {}
             import a.Key; class Limits { Key key; } | import b.Key; class Limits { Key key; }
             """)
+    @Tag("slow")
     void anEditOfADeclarationReachesAllThatDependOnIt(String before, String after) throws IOException {
         rewriteLimitsAfterABuild(before, after);
         assertDeletes("Limits", "Log", "LogTest", "Server", "Server$1");
@@ -187,6 +190,7 @@ class PartialBuildTest {
                 "wire-protocol/src/main/java/io/wire/Message.java",
                 "wire-protocol/generator/src/main/resources/Own.json"
             })
+    @Tag("slow")
     void aChangeOfTheBuildOrOfTheMessagesReachesEverything(String name) throws IOException {
         edit(name);
         assertDeletes("Limits", "Log", "LogTest", "Quota", "Server", "Server$1");
@@ -204,6 +208,7 @@ class PartialBuildTest {
     }
 
     @Test
+    @Tag("slow")
     void theHelpersOfThisProjectAreRecognised() throws IOException {
         var project = new PartialBuild(Path.of("../..").toAbsolutePath().normalize());
         for (var test : List.of("LauncherIT", "VersionIT", "WebPageBrowserIT")) {

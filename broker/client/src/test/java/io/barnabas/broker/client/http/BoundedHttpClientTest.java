@@ -21,6 +21,7 @@ import io.barnabas.harness.TestProcesses;
 import io.barnabas.harness.TricklingServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("slow")
 class BoundedHttpClientTest {
     private static final int TIMEOUT_MS = 300;
     private static final CallLimits PATIENT = CallLimits.of(30_000, 100);

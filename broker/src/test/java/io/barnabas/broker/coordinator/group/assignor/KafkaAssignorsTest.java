@@ -17,11 +17,13 @@ import org.apache.kafka.coordinator.group.api.assignor.SubscriptionType;
 import org.apache.kafka.coordinator.group.modern.Assignment;
 import org.apache.kafka.coordinator.group.modern.GroupSpecImpl;
 import org.apache.kafka.coordinator.group.modern.MemberSubscriptionAndAssignmentImpl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Changes groups at random, and compares each assignment with that of Kafka's own assignors. */
+@Tag("slow")
 class KafkaAssignorsTest {
     private static final int GROUPS = 1_500;
     private static final int CHANGES = 8;

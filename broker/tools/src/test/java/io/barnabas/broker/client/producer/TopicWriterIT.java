@@ -12,11 +12,13 @@ import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.record.Compression;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("slow")
 class TopicWriterIT {
     @TempDir
     Path logDir;

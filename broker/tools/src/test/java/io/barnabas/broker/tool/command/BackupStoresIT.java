@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.barnabas.broker.tier.TieredTopics;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.tool.command.BackedUpCluster.TIERED;
@@ -15,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 /** The commands with a second store, and with a store that takes no uploads. */
+@Tag("slow")
 class BackupStoresIT extends OnOneStore {
     @Test
     void stagingGetsAllButOneTopicFromTheStoreOfProduction() throws Exception {

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.tool.launch.ShellContext;
 import io.barnabas.broker.tool.terminal.Streams;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class CommandFamilyTest {
 
     @ParameterizedTest
     @ValueSource(ints = {60, 80, 100, 200})
+    @Tag("slow")
     void eachCommandHasItsOwnHelpThatFits(int columns) {
         var environment = Map.of("COLUMNS", Integer.toString(columns));
         var all = new StringBuilder(run(0, environment, "help"));

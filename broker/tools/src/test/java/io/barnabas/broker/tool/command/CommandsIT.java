@@ -14,6 +14,7 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tool.terminal.Streams;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs the commands of bin/barnabas with a broker. */
+@Tag("slow")
 class CommandsIT {
     @TempDir
     static Path dir;

@@ -30,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("suite-tools")
+@Tag("slow")
 class DoctorBundleIT {
     private static final String SECRET = "73914628051";
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.harness.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code barnabas doctor} at a single node. */
+@Tag("slow")
 class DoctorCommandIT {
     @TempDir
     Path dir;

@@ -14,6 +14,7 @@ import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Lag, patterns, ranges, configs, quotas and partitioners. */
+@Tag("slow")
 class EverydayCommandsIT extends OnOneBroker {
     private static final Path KCAT = Path.of("/usr/bin/kcat");
 

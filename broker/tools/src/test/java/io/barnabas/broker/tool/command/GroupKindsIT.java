@@ -13,6 +13,7 @@ import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs {@code barnabas group} for share groups and streams groups. */
+@Tag("slow")
 class GroupKindsIT {
     private static TestBroker broker;
 

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A standby that falls behind says so, and the remedies work. */
 @Tag("suite-tools")
+@Tag("slow")
 class MirrorAlarmsIT extends OnMirrorPair {
     @AfterEach
     void giveUp() {

@@ -1,11 +1,13 @@
 package io.barnabas.broker.tool.command;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A standby reports that its source is gone, until it has taken over. */
+@Tag("slow")
 class MirrorLostSourceIT extends OnMirrorPair {
     @Test
     void aLostSourceIsFoundUntilTheFailover() {

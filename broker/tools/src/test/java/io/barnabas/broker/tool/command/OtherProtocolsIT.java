@@ -9,6 +9,7 @@ import io.barnabas.broker.testing.ManualClassicMember;
 import io.barnabas.broker.testing.TestBroker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs {@code barnabas group} for classic groups whose assignments are not those of consumers. */
+@Tag("slow")
 class OtherProtocolsIT {
     private static final byte[] NOT_FOR_CONSUMERS = "{\"error\":0,\"master\":\"a\"}".getBytes(UTF_8);
 

@@ -19,6 +19,7 @@ import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.ClientProfiles;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.harness.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("slow")
 class ProfilesIT {
     @TempDir
     Path dir;

@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.command;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Commands that destroy data ask on a terminal. */
+@Tag("slow")
 class QuestionsIT extends OnOneBroker {
     private static void asks(int code, String answer, String command, String question) {
         var result = OnTerminal.run(broker.bootstrapServers(), "yes\n", answer, command);

@@ -8,12 +8,14 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tool.command.Running.Answer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** {@code produce} and {@code consume} on topics whose records do not all follow the registry. */
+@Tag("slow")
 class RegistryCommandsIT extends OnOneBroker {
     private static TestBroker registry;
     private static String url;

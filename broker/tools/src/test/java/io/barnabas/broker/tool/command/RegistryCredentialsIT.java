@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.barnabas.broker.schema.RegistryUrls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** The credentials of a client file reach only the registry that they are for. */
+@Tag("slow")
 class RegistryCredentialsIT extends OnOneBroker {
     private static final String NONE = "no credentials";
     private static final String TOKEN = "bearer.auth.token=secret";

@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.SchemaRegistryCallRequest;
 import io.barnabas.protocol.message.SchemaRegistryCallResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code barnabas schema}, {@code produce} and {@code consume} with the built-in registry, as users with ACLs. */
+@Tag("slow")
 class SchemaCommandsIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final String ID = "{'name':'id','type':'long'}";

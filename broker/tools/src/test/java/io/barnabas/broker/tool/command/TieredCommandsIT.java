@@ -38,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The commands on a broker that tiers to a directory. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("suite-tiering")
+@Tag("slow")
 class TieredCommandsIT {
     private Path store;
     private End cluster;

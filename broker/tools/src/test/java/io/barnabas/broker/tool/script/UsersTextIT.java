@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What commands and scripts make of the names and positions that users give them. */
 @Timeout(60)
+@Tag("slow")
 class UsersTextIT {
     private static final String LINE = "evil\u001b[2J\u009b\u202e";
     private static final String NAME = LINE + "\r!";

@@ -11,6 +11,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.mirror.DeletedTopicNotes;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The application "shop" moves with its topic, while "ship" and the topic "logs" stay at the source. */
+@Tag("slow")
 class AclOwnershipTest {
     private static final Set<String> LOGS = Set.of("logs");
 

@@ -15,6 +15,7 @@ import io.barnabas.broker.tool.mirror.RiskAcceptance;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -227,6 +228,7 @@ class PermissionCheckTest {
     /** A try of each principal on each topic would take many minutes. */
     @Test
     @Timeout(60)
+    @Tag("slow")
     void findsOneDifferenceAmongTenThousandAclsAndTopics() {
         for (int i = 0; i < 10_000; i++) {
             source.topics.add("t" + i);

@@ -20,12 +20,14 @@ import io.barnabas.protocol.acl.AclResourceType;
 import io.barnabas.protocol.acl.PatternType;
 import io.barnabas.protocol.acl.ResourcePattern;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Compares the findings for random ACLs with a try of every client and operation. */
+@Tag("slow")
 class PermissionPropertiesTest {
     private static final int SEEDS = 200;
 

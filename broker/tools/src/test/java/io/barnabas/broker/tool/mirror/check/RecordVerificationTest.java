@@ -8,6 +8,7 @@ import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.protocol.record.ControlRecordType.ABORT;
@@ -293,6 +294,7 @@ class RecordVerificationTest {
     }
 
     @Test
+    @Tag("slow")
     void bothSidesMayWriteAndCompactMeanwhile() {
         for (int seed = 0; seed < 100; seed++) {
             var test = new RecordVerificationTest();
@@ -308,6 +310,7 @@ class RecordVerificationTest {
     }
 
     @Test
+    @Tag("slow")
     void findsADifferenceExactlyIfApplicationsWouldSeeOne() {
         int differing = 0;
         for (int seed = 0; seed < 200; seed++) {
