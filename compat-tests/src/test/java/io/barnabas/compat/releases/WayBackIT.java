@@ -31,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A node that today's build has formatted and filled returns to the newest release, also with a damaged log. */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("suite-releases")
 class WayBackIT {
     private static final String TOPIC = "orders";
     private static final int SEGMENT_BYTES = 1 << 20;
