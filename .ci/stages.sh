@@ -4,14 +4,14 @@
 : "${scratch:?}"
 declare -A running=()
 failed_stages=()
-commit=$(git describe --always --dirty --exclude '*')
+stages_commit=$(git describe --always --dirty --exclude '*')
 
 # run_timed NAME COMMAND...: runs in a subshell of its own, which the first failed command ends.
 run_timed() {
   stage_name=$1 SECONDS=0
   shift
   # After SIGKILL, the script cannot stop its stages, so each of them watches it.
-  { while kill -0 $$ 2> /dev/null; do sleep 1; done; kill 0; } > /dev/null 2>&1 9>&- &
+  { while kill -0 $$ 2> /dev/null; do sleep 1; done; kill 0; } > /dev/null 2>&1 &
   watcher=$!
   trap 'kill "$watcher" 2> /dev/null || :; echo "$SECONDS" > "$scratch/$stage_name.seconds"' EXIT
   echo "== $stage_name"
@@ -42,7 +42,7 @@ await() {
   wait "${running[$1]}" || { result=FAILED && failed_stages+=("$1"); }
   unset "running[$1]"
   [ ! -e "$scratch/$1.log" ] || cat "$scratch/$1.log"
-  printf '%-18s %s %5s s  %s\n' "$1" "$result" "$(cat "$scratch/$1.seconds")" "$commit" | tee -a "$scratch/results"
+  printf '%-18s %s %5s s  %s\n' "$1" "$result" "$(cat "$scratch/$1.seconds")" "$stages_commit" | tee -a "$scratch/results"
 }
 
 end_if_failed() {

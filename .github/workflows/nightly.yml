@@ -19,7 +19,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - id: list
-        run: echo "suites=$(.ci/full --list | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+        run: |
+          suites=$(.ci/full --list)
+          echo "suites=$(jq -Rnc '[inputs]' <<< "$suites")" >> "$GITHUB_OUTPUT"
 
   suite:
     needs: list

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** The random choices of a run come from {@code -Ddraw=N}. It is always 1 in CI, and new in each {@code .ci/full}. */
+/** The random choices of a run come from {@code -Ddraw=N}. It is always 1 in CI, and new for each commit in a suite. */
 public final class RandomDraw {
     private RandomDraw() {}
 

@@ -147,7 +147,7 @@ class FullScriptTest {
         assertHas("alpha FAILED 1 of 2 passed", full(1, "--status alpha"));
 
         Files.delete(dir.resolve("fail-AIT"));
-        assertHas("failed earlier: AIT", full(0, "alpha browser"));
+        assertHas("failed in another run: AIT", full(0, "alpha browser"));
         full(0, "alpha browser");
 
         assertEquals(List.of("AIT", "AIT", "BIT", "CIT", "DIT"), classesRun());
@@ -225,6 +225,37 @@ class FullScriptTest {
 
         assertFalse(full(0, "alpha browser").contains("failed"));
         assertEquals(List.of("AIT", "BIT", "CIT", "DIT", "DIT"), classesRun());
+    }
+
+    @Test
+    void aFixInTheCopyIsNoPassOfTheCommit() throws IOException {
+        write(source("AIT"), tagged("alpha") + "broken\n");
+        commit();
+        full(1, "alpha");
+        try (var copies = Files.list(dir.resolve("the store/copies"))) {
+            Files.writeString(copies.findAny().orElseThrow().resolve(source("AIT")), tagged("alpha"));
+        }
+        assertHas("failed: AIT", full(1, "alpha"));
+    }
+
+    @Test
+    void theUsersSettingsOfGitChangeNothing() throws IOException {
+        git("config", "grep.lineNumber", "true");
+        git("config", "grep.patternType", "extended");
+        var branch = git("symbolic-ref", "HEAD");
+        var run = command("alpha");
+        run.environment().put("GIT_DIR", repository.resolve(".git").toString());
+        TestProcesses.succeed(run);
+        assertEquals(List.of("AIT", "BIT"), classesRun());
+        assertEquals(branch, git("symbolic-ref", "HEAD"));
+    }
+
+    @Test
+    void aProcessThatAStepLeavesBehindHoldsUpNoLaterRun() throws IOException {
+        write("bin/bugs", "#!/bin/sh\nwhile [ -e \"$CONTROL/builds\" ]; do sleep 0.1; done &\n");
+        commit();
+        full(0, "bugs");
+        assertFalse(full(0, "alpha").contains("Waiting"));
     }
 
     @Test

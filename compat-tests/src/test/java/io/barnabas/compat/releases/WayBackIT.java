@@ -104,7 +104,6 @@ class WayBackIT {
 
     /** Nothing stops an operator from going back further, and that release would skip the hole. */
     @Tag("long")
-    @Tag("suite-releases")
     @Test
     void aHoleKeepsTheLastReleaseWithoutRepairsFromStarting() throws Exception {
         var release = Released.FIFTH.build();
