@@ -121,7 +121,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>jars-of-other-versions</id>
+            <id>jars-of-the-last-build</id>
             <phase>${distribution.phase}</phase>
             <goals>
               <goal>clean</goal>
@@ -133,6 +133,13 @@
                   <directory>${distribution.directory}/${distribution.name}/${distribution.name}/libs</directory>
                   <includes>
                     <include>**/*.jar</include>
+                  </includes>
+                </fileset>
+                <fileset>
+                  <!-- If this build fails now, the next start must build again. -->
+                  <directory>${distribution.directory}</directory>
+                  <includes>
+                    <include>build-started</include>
                   </includes>
                 </fileset>
               </filesets>
