@@ -78,8 +78,11 @@ public final class BrokerJvm {
         command.addAll(words(call.variable("KAFKA_JVM_PERFORMANCE_OPTS").orElseGet(() -> collector() + TUNING)));
         command.addAll(words(ALWAYS));
         int java = Runtime.version().feature();
+        if (java >= 22) {
+            command.add("--enable-native-access=ALL-UNNAMED");
+        }
         if (java >= 24) {
-            command.addAll(words("-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED"));
+            command.add("-XX:+IgnoreUnrecognizedVMOptions");
             command.add("--sun-misc-unsafe-memory-access=" + (java <= 25 ? "allow" : "warn"));
         }
         command.add("-Djava.util.logging.manager=" + BrokerLogManager.class.getName());
