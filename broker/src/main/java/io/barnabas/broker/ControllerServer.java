@@ -170,11 +170,7 @@ final class ControllerServer implements ControlPlane {
                 node.controller(),
                 balance,
                 new ControllerHealth(
-                        Build.read().version(),
-                        config,
-                        telemetry,
-                        new RealDisk(),
-                        parts.add(new DaemonThreads("controller-health", 1)))::read,
+                        config, telemetry, new RealDisk(), parts.add(new DaemonThreads("controller-health", 1)))::read,
                 settings,
                 parts.add(new ChangePolicies(config, timer)),
                 node.quorum(),

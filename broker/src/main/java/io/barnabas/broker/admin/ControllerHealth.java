@@ -18,7 +18,6 @@ import io.barnabas.storage.runtime.Clock;
 
 /** What a controller tells the doctor about its node. Clients cannot reach it, so a broker passes this on. */
 public final class ControllerHealth {
-    private final String version;
     private final BrokerConfig config;
     private final Telemetry telemetry;
     private final Disk disk;
@@ -26,8 +25,7 @@ public final class ControllerHealth {
     private final long beganNanos = Clock.SYSTEM.nanoTime();
 
     /** @param thread asks the disk, which must not delay a vote */
-    public ControllerHealth(String version, BrokerConfig config, Telemetry telemetry, Disk disk, Executor thread) {
-        this.version = version;
+    public ControllerHealth(BrokerConfig config, Telemetry telemetry, Disk disk, Executor thread) {
         this.config = config;
         this.telemetry = telemetry;
         this.disk = disk;
@@ -37,7 +35,6 @@ public final class ControllerHealth {
     public CompletionStage<NodeReportResponse> read() {
         return CompletableFuture.supplyAsync(
                 () -> new NodeReportResponse()
-                        .softwareVersion(version)
                         .elapsedMs(TimeUnit.NANOSECONDS.toMillis(Clock.SYSTEM.nanoTime() - beganNanos))
                         .health(withoutTopics(telemetry.health())
                                 .heapBytes(HeapShare.heapBytes())

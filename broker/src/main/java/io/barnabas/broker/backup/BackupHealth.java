@@ -29,6 +29,7 @@ public final class BackupHealth {
                 .backupHasUsers(BackupSchedule.withUsers(image))
                 .backsUpAllTopics(settings.config().booleanValue(BackupOnlyTiering.ALL_TOPICS_KEY))
                 .backupNeedsUpgrade(!BarnabasVersion.TIERED_STORAGE.isEnabled(image))
+                .retention(tiers.retention().report(image.tiers().layout().isPresent()))
                 .topicsWithoutBackup(leftOut.toList());
         tiers.newestBackupMs().ifPresent(health::completeBackupMs);
     }

@@ -12,10 +12,12 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 import io.barnabas.metadata.image.BrokerImage;
+import io.barnabas.protocol.message.NodeReportResponse.RetentionReport;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.storage.remote.ObjectStore;
 import io.barnabas.storage.runtime.Clock;
@@ -49,6 +51,7 @@ public final class RetentionNotes {
     private final BrokerConfig file;
     private final Supplier<Collection<BrokerImage>> registeredBrokers;
     private volatile StoreRetention last;
+    private volatile boolean hasRead;
     private volatile boolean lacksRunningBroker;
 
     // Guarded by this object.
@@ -67,6 +70,22 @@ public final class RetentionNotes {
     /** As it was last read. That is good for planning a deletion, but not for deleting. */
     StoreRetention last() {
         return last;
+    }
+
+    /**
+     * For the {@code cluster status} of release 0.6.0, which judges the way back to 0.5.0. That deletes by the file alone.
+     *
+     * @param mayHaveNotes false if the cluster has no folder in the store yet
+     */
+    public List<RetentionReport> report(boolean mayHaveNotes) {
+        boolean isKnown = hasRead || !mayHaveNotes;
+        var kept = last;
+        return Stream.of(RetentionKey.values())
+                .map(key -> new RetentionReport()
+                        .name(key.toString())
+                        .inFile(key.valueIn(file))
+                        .inCluster(isKnown ? kept.get(key) : -1))
+                .toList();
     }
 
     /** Brings this broker's note up to date, and reads those of the others. */
@@ -155,6 +174,7 @@ public final class RetentionNotes {
             }
         }
         last = found;
+        hasRead = true;
         lacksRunningBroker = silent(registeredBrokers.get(), notes).stream().anyMatch(broker -> !broker.fenced());
         return found;
     }

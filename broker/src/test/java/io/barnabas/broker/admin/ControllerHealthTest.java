@@ -34,13 +34,12 @@ class ControllerHealthTest {
                 "controller.listener.names", "CONTROLLER",
                 "log.dirs", dir.toString()));
 
-        var report = new ControllerHealth("1.2.3", config, telemetry, new RealDisk(), Runnable::run)
+        var report = new ControllerHealth(config, telemetry, new RealDisk(), Runnable::run)
                 .read()
                 .toCompletableFuture()
                 .join();
 
         assertFalse(report.toString().contains("salaries"), report::toString);
         assertEquals(List.of(ofMetadata), report.health().damage());
-        assertEquals("1.2.3", report.softwareVersion());
     }
 }

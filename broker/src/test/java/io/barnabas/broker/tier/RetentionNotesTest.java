@@ -12,6 +12,7 @@ import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.NodeReportResponse.RetentionReport;
 import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.remote.DirectoryObjectStore;
@@ -51,15 +52,19 @@ class RetentionNotesTest {
     }
 
     private RetentionNotes start(int brokerId, Map<String, String> keys) throws IOException {
+        var notes = withoutReading(brokerId, keys);
+        notes.read(LAYOUT);
+        return notes;
+    }
+
+    private RetentionNotes withoutReading(int brokerId, Map<String, String> keys) {
         var file = new HashMap<>(keys);
         file.put("process.roles", "broker");
         file.put("node.id", Integer.toString(brokerId));
         file.put("listeners", "PLAINTEXT://localhost:9092");
         file.put("controller.listener.names", "CONTROLLER");
         file.put("controller.quorum.voters", "9@localhost:9093");
-        var notes = new RetentionNotes(store, () -> nowMs, BrokerConfig.of(file), brokers::values);
-        notes.read(LAYOUT);
-        return notes;
+        return new RetentionNotes(store, () -> nowMs, BrokerConfig.of(file), brokers::values);
     }
 
     private static Optional<Long> weeks(RetentionNotes deleter) throws IOException {
@@ -72,9 +77,21 @@ class RetentionNotesTest {
 
     @Test
     void aBrokerKnowsWhatItKeepsBeyondItsFile() throws IOException {
-        assertEquals(500, start(2, Map.of(WEEKS, "500")).last().get(RetentionKey.KEEP_WEEKS));
-        assertEquals(500, start(1, Map.of()).last().get(RetentionKey.KEEP_WEEKS));
-        assertEquals(500, start(1, Map.of(WEEKS, "4")).last().get(RetentionKey.KEEP_WEEKS));
+        assertReports(500, 500, start(2, Map.of(WEEKS, "500")).report(true));
+        assertReports(0, 500, start(1, Map.of()).report(true));
+        assertReports(4, 500, start(1, Map.of(WEEKS, "4")).report(true));
+    }
+
+    @Test
+    void aBrokerThatHasNotReadTheNotesSaysSo() {
+        assertReports(4, -1, withoutReading(1, Map.of(WEEKS, "4")).report(true));
+        assertReports(4, 4, withoutReading(1, Map.of(WEEKS, "4")).report(false));
+    }
+
+    private static void assertReports(long inFile, long inCluster, List<RetentionReport> all) {
+        assertEquals(
+                List.of(new RetentionReport().name(WEEKS).inFile(inFile).inCluster(inCluster)),
+                all.stream().filter(each -> each.name().equals(WEEKS)).toList());
     }
 
     @Test

@@ -90,7 +90,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
             return segments.of(context, request.onlySegmentsOf());
         }
         if (request.onlyHealth()) {
-            return CompletableFuture.completedFuture(doctor.health(context).softwareVersion(version.get()));
+            return CompletableFuture.completedFuture(doctor.health(context));
         }
         if (!request.onlyOffsetTimes().isEmpty()) {
             return doctor.offsetTimes(context, request.onlyOffsetTimes());

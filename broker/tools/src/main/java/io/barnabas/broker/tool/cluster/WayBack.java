@@ -1,13 +1,11 @@
 package io.barnabas.broker.tool.cluster;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
@@ -17,6 +15,7 @@ import io.barnabas.metadata.image.PreviousRelease;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
+import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 
 /**
  * Whether the nodes of a cluster can return to the {@link PreviousRelease}.
@@ -25,9 +24,7 @@ import io.barnabas.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
  * @param unchecked the nodes that did not answer
  */
 record WayBack(List<String> obstacles, List<Integer> unchecked) {
-    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
-
-    /** Empty for Apache Kafka, and if no node that answers is newer than that release. */
+    /** Empty for Apache Kafka, and if all nodes that answer are older than release 0.6.0, which began to report damage. */
     static Optional<WayBack> ask(Client client, ClusterState state) {
         var up = state.nodes().stream()
                 .filter(node -> node.status() == ClusterState.Status.UP)
@@ -40,10 +37,10 @@ record WayBack(List<String> obstacles, List<Integer> unchecked) {
                     .filter(SeparateController::answers)
                     .forEach(controller -> reports.put(controller.id(), controller.report()));
         }
-        var versions = new TreeMap<Integer, String>();
+        var healths = new TreeMap<Integer, NodeHealth>();
         reports.forEach((id, report) -> {
             if (report.errorCode() == ErrorCode.NONE.code()) {
-                versions.put(id, report.softwareVersion());
+                healths.put(id, report.health());
             }
         });
         var levels = client.cluster().versions(up).values().stream()
@@ -52,12 +49,13 @@ record WayBack(List<String> obstacles, List<Integer> unchecked) {
         var nodes = Stream.concat(state.nodes().stream(), state.controllers().stream())
                 .map(ClusterState.Node::id)
                 .toList();
-        return levels.flatMap(finalized -> of(finalized, versions, nodes));
+        return levels.flatMap(finalized -> of(finalized, healths, nodes));
     }
 
-    /** @param versions of the nodes that have answered. Up to release 0.6.0, they leave it empty. */
-    static Optional<WayBack> of(List<FinalizedFeatureKey> levels, Map<Integer, String> versions, List<Integer> nodes) {
-        if (versions.values().stream().noneMatch(WayBack::isNewer)) {
+    /** @param healths of the nodes that have answered */
+    static Optional<WayBack> of(
+            List<FinalizedFeatureKey> levels, Map<Integer, NodeHealth> healths, List<Integer> nodes) {
+        if (healths.values().stream().allMatch(health -> health.damage() == null)) {
             return Optional.empty();
         }
         var obstacles = new ArrayList<String>();
@@ -69,20 +67,8 @@ record WayBack(List<String> obstacles, List<Integer> unchecked) {
             }
         }
         var unchecked =
-                nodes.stream().filter(id -> !versions.containsKey(id)).sorted().toList();
+                nodes.stream().filter(id -> !healths.containsKey(id)).sorted().toList();
         return Optional.of(new WayBack(obstacles, unchecked));
-    }
-
-    private static boolean isNewer(String version) {
-        return Arrays.compare(numbers(version), numbers(PreviousRelease.NAME)) > 0;
-    }
-
-    private static int[] numbers(String version) {
-        return NUMBER.matcher(version)
-                .results()
-                .limit(3)
-                .mapToInt(number -> Integer.parseInt(number.group()))
-                .toArray();
     }
 
     private static String inWords(List<Integer> ids) {

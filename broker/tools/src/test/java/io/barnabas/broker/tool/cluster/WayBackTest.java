@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.barnabas.metadata.image.PreviousRelease;
 import io.barnabas.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
+import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,16 +14,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What {@code cluster status} says about a downgrade of the nodes 1 and 2. */
 class WayBackTest {
-    private static final String NEWER = "99.0.0-SNAPSHOT";
-    private static final String UNTOLD = "";
+    private static final NodeHealth SINCE_REPAIRS = new NodeHealth().damage(List.of());
+    private static final NodeHealth BEFORE_REPAIRS = new NodeHealth();
 
-    private static Optional<WayBack> at(String feature, int level, Map<Integer, String> versions) {
+    private static Optional<WayBack> at(String feature, int level, Map<Integer, NodeHealth> healths) {
         var finalized = new FinalizedFeatureKey().name(feature).maxVersionLevel((short) level);
-        return WayBack.of(List.of(finalized), versions, List.of(1, 2));
+        return WayBack.of(List.of(finalized), healths, List.of(1, 2));
     }
 
-    private static WayBack of(Map<Integer, String> versions) {
-        return at("barnabas.version", 2, versions).orElseThrow();
+    private static WayBack of(Map<Integer, NodeHealth> healths) {
+        return at("barnabas.version", 2, healths).orElseThrow();
     }
 
     private static void assertClosed(WayBack way, String words) {
@@ -33,7 +34,7 @@ class WayBackTest {
 
     @Test
     void isOpenInAMixedCluster() {
-        var way = of(Map.of(1, NEWER, 2, UNTOLD));
+        var way = of(Map.of(1, SINCE_REPAIRS, 2, BEFORE_REPAIRS));
         assertEquals(List.of("The way back to release " + PreviousRelease.NAME + " is open."), way.lines());
         assertEquals("open", way.facts().get("state"));
         assertEquals(Map.of(), way.facts().get("missedSchemas"));
@@ -41,14 +42,12 @@ class WayBackTest {
 
     @Test
     void isNotMentionedBeforeAnUpgrade() {
-        for (var version : List.of(UNTOLD, "0.5.9", PreviousRelease.NAME, PreviousRelease.NAME + "-SNAPSHOT")) {
-            assertEquals(Optional.empty(), at("barnabas.version", 1, Map.of(1, version, 2, version)), version);
-        }
+        assertEquals(Optional.empty(), at("barnabas.version", 1, Map.of(1, BEFORE_REPAIRS, 2, BEFORE_REPAIRS)));
     }
 
     @Test
     void isUnknownWhileANodeIsSilent() {
-        var way = of(Map.of(1, NEWER));
+        var way = of(Map.of(1, SINCE_REPAIRS));
         assertEquals("unknown", way.facts().get("state"));
         assertTrue(
                 way.lines().get(0).contains("not checked for node 2"),
@@ -59,8 +58,8 @@ class WayBackTest {
     void isClosedByAHigherLevelAndByANewFeature() {
         int level = PreviousRelease.highestLevel("barnabas.version") + 1;
         assertClosed(
-                at("barnabas.version", level, Map.of(1, NEWER)).orElseThrow(),
+                at("barnabas.version", level, Map.of(1, SINCE_REPAIRS)).orElseThrow(),
                 "barnabas.version was raised to " + level);
-        assertClosed(at("new.version", 1, Map.of(1, NEWER)).orElseThrow(), "new.version was raised to 1");
+        assertClosed(at("new.version", 1, Map.of(1, SINCE_REPAIRS)).orElseThrow(), "new.version was raised to 1");
     }
 }
