@@ -63,7 +63,7 @@
     <uplot.version>1.6.30</uplot.version>
     <!-- The compression libraries of kafka-clients. They parse clients' bytes, so their fixes do not wait for Kafka. -->
     <zstd-jni.version>1.5.7-29</zstd-jni.version>
-    <lz4-java.version>1.17.1</lz4-java.version>
+    <lz4-java.version>1.12.1</lz4-java.version>
     <snappy-java.version>1.1.10.13</snappy-java.version>
     <!-- Hashes the topics of a group, as in Kafka. -->
     <hash4j.version>0.31.0</hash4j.version>
