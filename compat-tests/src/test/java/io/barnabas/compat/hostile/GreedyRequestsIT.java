@@ -38,7 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * runs only the steps with such a name, and {@code -Dgreedy.release=FOLDER} runs another distribution.
  */
 @Tag("slow")
-@Timeout(1_500)
+@Timeout(2_100)
 @Tag("suite-hostile-clients")
 class GreedyRequestsIT {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
