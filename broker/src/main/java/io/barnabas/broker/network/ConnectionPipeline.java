@@ -58,7 +58,14 @@ record ConnectionPipeline(
             responses.use(limits.ofNodes());
             TcpCork.addTo(channel);
         });
-        responses.source(frames);
+        var decoder = new RequestDecoder(
+                registry,
+                connection,
+                admission,
+                closings,
+                responses,
+                limits.memory().unread());
+        responses.source(frames, decoder.leftovers());
         frames.ownedBy(connection);
 
         var pipeline = channel.pipeline();
@@ -87,7 +94,7 @@ record ConnectionPipeline(
         } else if (naming != null) {
             pipeline.addLast(naming);
         }
-        pipeline.addLast(new RequestDecoder(registry, connection, admission, closings), responses);
+        pipeline.addLast(decoder, responses);
     }
 
     /** A connection has at most one of the gates. */

@@ -70,7 +70,6 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     /** How much of the frame had arrived at the last check; -1 if it had no memory then. */
     private int checkedBytes;
 
-    private boolean closesWhenDecoded;
     private boolean disconnected;
     private boolean refused;
 
@@ -166,9 +165,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
                 resumePosted = false;
                 try {
                     decode(takesMore);
-                    if (waiting.isEmpty() && closesWhenDecoded) {
-                        closeForClient();
-                    } else if (waiting.isEmpty()) {
+                    if (waiting.isEmpty()) {
                         context.channel().config().setAutoRead(true);
                     }
                 } catch (Throwable e) {
@@ -182,14 +179,6 @@ public final class FrameDecoder extends ChannelDuplexHandler {
 
     boolean hasWaitingBytes() {
         return !waiting.isEmpty();
-    }
-
-    /** The client sends no more. Its last bytes are decoded at the usual pace, if there is memory to keep them. */
-    void closeWhenDecoded() {
-        closesWhenDecoded = true;
-        if (waiting.isEmpty() || memory.unread().isFull()) {
-            closeForClient();
-        }
     }
 
     /** Closes the connection as if the client had done so: all complete frames are passed on at once. */
@@ -394,6 +383,8 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         disconnected = true;
+        // What still waits afterwards is counted by LeftoverRequests.
+        countUnread(0);
         decode(() -> true);
         context.fireChannelInactive();
     }

@@ -8,6 +8,7 @@ import io.barnabas.protocol.message.ApiKey;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 
 /**
@@ -46,6 +47,7 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
         first = (Frame) message;
         // A producer with acks=0 may leave at once. Closing would drop its records.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        context.pipeline().addFirst(new HeldFlushes());
         var address = connection.clientAddress();
         var tls = LoginPluginCalls.tlsOf(channel);
         var call = builder.ofConnections().call(AddressGroups.of(address), () -> builder.withoutSasl(address, tls));
@@ -67,9 +69,9 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         context.fireChannelRead(frame);
         frames.resume();
-        if (hasClientLeft && context.channel().isActive()) {
-            // Closing would parse all its requests at once, and too many might then wait for an authorizer.
-            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        context.pipeline().remove(HeldFlushes.class);
+        if (hasClientLeft) {
+            frames.closeForClient();
         }
     }
 
@@ -95,6 +97,19 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
     public void handlerRemoved(ChannelHandlerContext context) {
         if (first != null) {
             first.release();
+        }
+    }
+
+    /** TLS answers a client's close_notify. If that client has left, it resets the connection, and Netty closes it. */
+    private final class HeldFlushes extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void flush(ChannelHandlerContext context) {}
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            if (!hasClientLeft) {
+                context.flush();
+            }
         }
     }
 }

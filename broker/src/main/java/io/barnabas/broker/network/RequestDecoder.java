@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 
 import io.barnabas.broker.client.WebUiClientIds;
 import io.barnabas.broker.network.admission.ConnectionAdmission;
+import io.barnabas.broker.network.memory.UnreadBuffers;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -37,20 +38,47 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final ConnectionAdmission admission;
     private final ClosingLog closings;
+    private final ResponseSequencer responses;
+    private final LeftoverRequests leftovers;
+    private ChannelHandlerContext context;
     private String lastClientId = "";
     private boolean isObserved;
 
     RequestDecoder(
-            HandlerRegistry registry, Connection connection, ConnectionAdmission admission, ClosingLog closings) {
+            HandlerRegistry registry,
+            Connection connection,
+            ConnectionAdmission admission,
+            ClosingLog closings,
+            ResponseSequencer responses,
+            UnreadBuffers unread) {
         this.admission = admission;
         this.registry = registry;
         this.connection = connection;
         this.closings = closings;
+        this.responses = responses;
+        this.leftovers = new LeftoverRequests(connection, unread, this::pass);
+    }
+
+    LeftoverRequests leftovers() {
+        return leftovers;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        this.context = context;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        var frame = (Frame) message;
+        if (context.channel().isActive()) {
+            pass((Frame) message);
+        } else {
+            leftovers.add((Frame) message);
+        }
+    }
+
+    /** Returns false if the request was refused. */
+    private boolean pass(Frame frame) {
         Request request = null;
         try {
             request = decode(context, frame);
@@ -63,17 +91,18 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
             }
         }
         if (request == null) {
-            return;
+            return false;
         }
         if (admission.admits(request.context())) {
             if (!isObserved && !connection.isClosed()) {
                 isObserved = true;
                 connection.observer().connected(connection);
             }
-            context.fireChannelRead(request);
-        } else {
-            frame.release();
+            responses.accept(request);
+            return true;
         }
+        frame.release();
+        return false;
     }
 
     @Override

@@ -26,8 +26,6 @@ import io.barnabas.protocol.wire.MessageTooLargeException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +57,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private AppendBacklog backlog;
     private UnsentResponses.Account unsent;
     private FrameDecoder source;
+    private LeftoverRequests leftovers;
     private ChannelHandlerContext context;
     private Exchange waiting;
     private Runnable whenAnswered;
@@ -72,10 +71,6 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     /** Whether a request was not handled. No later one may be, because its records would overtake. */
     private boolean hasGap;
 
-    /** Whether the connection stays open after the client's last byte, because its appends wait for an authorizer. */
-    private boolean allowsHalfClosure;
-
-    private boolean isHalfClosed;
     private boolean flushPosted;
     private int lastCopiedBytes;
 
@@ -100,9 +95,10 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         this.nanoTime = limits.nanoTime();
     }
 
-    /** @param frames the decoder to notify when this handler accepts requests again */
-    void source(FrameDecoder frames) {
+    /** Sets whom to notify when this handler accepts requests again. */
+    void source(FrameDecoder frames, LeftoverRequests ofClosedConnection) {
         source = frames;
+        leftovers = ofClosedConnection;
     }
 
     /** The client is another node, whose messages count against other memory. Precondition: there was no request yet. */
@@ -136,13 +132,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private boolean mayBegin() {
-        return (throttle == null || isHalfClosed || !throttle.isPaused())
-                && context.channel().isWritable();
+        return (throttle == null || !throttle.isPaused()) && context.channel().isWritable();
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        var next = new Exchange((Request) message, messages, whenEvicted, nanoTime.getAsLong());
+    /** Not an event of the pipeline, because {@link LeftoverRequests} come after that has ended. */
+    void accept(Request request) {
+        var next = new Exchange(request, messages, whenEvicted, nanoTime.getAsLong());
         traffic.received(next.requestBytes());
         var meter = quotas.clients();
         if (meter != null && throttle == null) {
@@ -152,53 +147,13 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         if (!context.channel().isActive()) {
             endWaiting();
             endWith(next);
-        } else if (throttle != null && !skipsPause(next) && throttle.delays(next)) {
+        } else if (throttle != null && throttle.delays(next)) {
             waiting = next;
-            if (next.api() == ApiKey.PRODUCE && next.context().decidesLater()) {
-                allowHalfClosure();
-            }
         } else if (unanswered.isEmpty()
                 || next.overlaps() && unanswered.peekLast().overlaps()) {
             begin(next);
         } else {
             waiting = next;
-        }
-        closeUnlessAppending();
-    }
-
-    /**
-     * A producer with acks=0 may leave thousands of requests behind. While they wait for an authorizer plugin, they take
-     * far less memory as bytes than as parsed requests.
-     */
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            isHalfClosed = true;
-            if (waiting != null && unanswered.isEmpty() && skipsPause(waiting)) {
-                beginWaiting();
-            }
-            source.closeWhenDecoded();
-            closeUnlessAppending();
-            if (takesMore()) {
-                source.resume();
-            }
-        }
-        context.fireUserEventTriggered(event);
-    }
-
-    /** The appends of a client that has left are charged without a pause, as in {@link #endWith}. */
-    private boolean skipsPause(Exchange exchange) {
-        return isHalfClosed && exchange.api() == ApiKey.PRODUCE && throttle != null && throttle.lets(exchange);
-    }
-
-    /** Any other wait may last for days, and must end when the client has left. */
-    private void closeUnlessAppending() {
-        if (isHalfClosed
-                && (waiting != null
-                        || !mayBegin()
-                        || (!unanswered.isEmpty() && !unanswered.peekLast().overlaps()))) {
-            isHalfClosed = false;
-            source.closeForClient();
         }
     }
 
@@ -252,20 +207,6 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         } else {
             handle(exchange);
         }
-        if (!allowsHalfClosure && connection.awaitsAuthorizer()) {
-            allowHalfClosure();
-        }
-    }
-
-    private void beginWaiting() {
-        var next = waiting;
-        waiting = null;
-        begin(next);
-    }
-
-    private void allowHalfClosure() {
-        allowsHalfClosure = true;
-        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
     private void addUnanswered(Exchange exchange, int bytes) {
@@ -375,7 +316,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private void resume() {
         if (waiting != null && unanswered.isEmpty() && mayBegin()) {
-            beginWaiting();
+            var next = waiting;
+            waiting = null;
+            begin(next);
         }
         if (whenAnswered != null && waiting == null && unanswered.isEmpty()) {
             var task = whenAnswered;
@@ -385,7 +328,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         if (takesMore()) {
             source.resume();
         }
-        closeUnlessAppending();
+        leftovers.resume();
     }
 
     private boolean send(Exchange exchange) {
@@ -475,12 +418,14 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
             LOG.debug("Connection from {} broke: {}", context.channel().remoteAddress(), cause.toString());
+            // A response may fail after a producer with acks=0 has left, whose later appends count nevertheless.
+            source.closeForClient();
         } else {
             LOG.error(
                     "Closing the connection from {} because of a failure",
                     context.channel().remoteAddress(),
                     cause);
+            context.close();
         }
-        context.close();
     }
 }

@@ -27,4 +27,8 @@ public final class UnreadBuffers {
     public boolean isFull() {
         return isFull;
     }
+
+    public boolean hasRoomFor(int moreBytes) {
+        return moreBytes <= mostBytes - bytes.get();
+    }
 }

@@ -75,10 +75,13 @@ class SlowAuthorizerIT {
         var settings = MoodySettings.of(moods);
         settings.putAll(authority.node("CN=node").settings(TestAuthority.Format.INLINE));
         settings.put(
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,BUILT:PLAINTEXT");
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,BUILT:PLAINTEXT,BUILT_SSL:SSL");
         settings.put(
-                "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SSL://127.0.0.1:0,BUILT://127.0.0.1:0");
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SSL://127.0.0.1:0,BUILT://127.0.0.1:0,BUILT_SSL://127.0.0.1:0");
         settings.put("listener.name.built.principal.builder.class", HeldPrincipalBuilder.class.getName());
+        settings.put("listener.name.built_ssl.principal.builder.class", HeldPrincipalBuilder.class.getName());
         broker = TestBroker.start(moods.resolve("data"), settings);
         admin = Admin.create(broker.clientSettings());
     }
@@ -115,10 +118,29 @@ class SlowAuthorizerIT {
         await().atMost(PATIENCE).untilAsserted(() -> assertEquals(15_000, endOffset(topic)));
     }
 
+    @Test
+    void recordsOfClientsThatHaveResetTheirConnectionsAreAppended() throws Exception {
+        create("reset");
+        assertEquals(0, endOffset("reset"));
+        var block = Files.createFile(moods.resolve("block-reset"));
+        var produce = RawClient.frame(MisbehavingAuthorizerIT.produce("reset").acks((short) 0), VERSION, 1);
+        for (int i = 0; i < 150; i++) {
+            try (var socket = connect("PLAINTEXT")) {
+                socket.setTcpNoDelay(true);
+                socket.setSoLinger(true, 0);
+                send(socket, Collections.nCopies(100, produce));
+                socket.shutdownOutput();
+            }
+        }
+        await().atMost(PATIENCE).until(() -> Files.exists(moods.resolve("blocked-reset")));
+        Files.delete(block);
+        await().atMost(PATIENCE).untilAsserted(() -> assertEquals(15_000, endOffset("reset")));
+    }
+
     @ParameterizedTest
-    @CsvSource({"499,false", "1,false", "5,true"})
-    void recordsOfClientsThatLeftBeforeTheyHadAPrincipalAreAppended(int records, boolean asksForVersions)
-            throws Exception {
+    @CsvSource({"PLAINTEXT,499,false", "PLAINTEXT,1,false", "PLAINTEXT,5,true", "TLSv1.2,7,false"})
+    void recordsOfClientsThatLeftBeforeTheyHadAPrincipalAreAppended(
+            String protocol, int records, boolean asksForVersions) throws Exception {
         var topic = "built-" + records;
         create(topic);
         assertEquals(0, endOffset(topic));
@@ -132,8 +154,7 @@ class SlowAuthorizerIT {
         var built = Files.writeString(moods.resolve(HeldPrincipalBuilder.BUILT), "");
         int clients = 40;
         for (int i = 0; i < clients; i++) {
-            try (var socket =
-                    new Socket(InetAddress.getLoopbackAddress(), broker.broker().port("BUILT"))) {
+            try (var socket = connect(protocol, "BUILT", "BUILT_SSL")) {
                 send(socket, frames);
             }
         }
@@ -145,12 +166,16 @@ class SlowAuthorizerIT {
     }
 
     private static Socket connect(String protocol) throws Exception {
+        return connect(protocol, "PLAINTEXT", "SSL");
+    }
+
+    private static Socket connect(String protocol, String plainListener, String tlsListener) throws Exception {
         var host = InetAddress.getLoopbackAddress();
         if (protocol.equals("PLAINTEXT")) {
-            return new Socket(host, broker.port());
+            return new Socket(host, broker.broker().port(plainListener));
         }
         var socket = (SSLSocket)
-                tls.getSocketFactory().createSocket(host, broker.broker().port("SSL"));
+                tls.getSocketFactory().createSocket(host, broker.broker().port(tlsListener));
         socket.setTcpNoDelay(true);
         socket.setEnabledProtocols(new String[] {protocol});
         return socket;
