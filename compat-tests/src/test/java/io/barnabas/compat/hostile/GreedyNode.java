@@ -56,6 +56,9 @@ final class GreedyNode implements AutoCloseable {
 
     private Uuid topicId;
 
+    /** So much of this process's output has no fatal line. It grows large, and is searched after each step. */
+    private long healthyBytes;
+
     GreedyNode(Path home) throws IOException {
         var settings = new HashMap<String, String>();
         settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT");
@@ -132,6 +135,7 @@ final class GreedyNode implements AutoCloseable {
     /** Kills the node, starts it with the same heap, and waits until it has loaded everything. */
     void restart() throws IOException {
         broker.kill();
+        healthyBytes = 0;
         broker.start();
         awaitService();
     }
@@ -190,10 +194,15 @@ final class GreedyNode implements AutoCloseable {
     }
 
     private List<String> fatalLines() {
-        try (var lines = Files.lines(broker.output(), StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.contains("OutOfMemoryError") || line.contains("StackOverflowError"))
+        try (var output = Files.newInputStream(broker.output())) {
+            output.skipNBytes(healthyBytes);
+            var text = new String(output.readAllBytes(), StandardCharsets.ISO_8859_1);
+            var fatal = text.lines()
+                    .filter(line -> line.contains("OutOfMemoryError") || line.contains("StackOverflowError"))
                     .limit(1)
                     .toList();
+            healthyBytes += fatal.isEmpty() ? text.lastIndexOf('\n') + 1 : 0;
+            return fatal;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

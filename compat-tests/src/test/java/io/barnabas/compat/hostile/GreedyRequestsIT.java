@@ -17,6 +17,7 @@ import io.barnabas.harness.RandomDraw;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -38,13 +39,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * runs only the steps with such a name, and {@code -Dgreedy.release=FOLDER} runs another distribution.
  */
 @Tag("slow")
-@Timeout(2_100)
+@Timeout(1_500)
 @Tag("suite-hostile-clients")
 class GreedyRequestsIT {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
     private static final int CONNECTIONS_OF_REQUEST = 24;
     private static final int CONNECTIONS_THAT_PUSH = 200;
     private static final int INFLATIONS_OF_QUICK_RUN = 3;
+
+    /** No records come, and the fetches need to wait only while the other user is served. */
+    private static final int SHARE_FETCH_WAIT_MS = 3_000;
     /** The long test takes ten minutes with all requests, so its suite runs it with only this many. */
     private static final int REQUESTS_IN_SAMPLE = 8;
 
@@ -105,6 +109,11 @@ class GreedyRequestsIT {
                     SampleRequest.about(GreedyNode.TOPIC, node.topicId(), StateHoard.LARGE, StateHoard.LARGE));
             samples.addAll(GreedyTelemetry.samples());
             assertEveryApiIsAmong(samples, user);
+            for (var sample : samples) {
+                if (sample.message() instanceof ShareFetchRequestData fetch) {
+                    fetch.setMaxWaitMs(SHARE_FETCH_WAIT_MS);
+                }
+            }
             for (var hoard : StateHoard.forSamples()) {
                 node.awaitSuccess(hoard.name(), () -> hoard.step().take(user, 0));
                 hoard.fill(user);

@@ -92,7 +92,8 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
                 ? example(entryType(field))
                 : old.iterator().next();
         boolean isKeyed = field.getType() != List.class;
-        var list = (Collection<Object>) (isKeyed ? keyedList(field.getType(), entries) : new ArrayList<>());
+        // With less room, the last entry makes a keyed collection grow, which takes cubic time for equal keys.
+        var list = (Collection<Object>) (isKeyed ? keyedList(field.getType(), 2 * entries) : new ArrayList<>());
         var keys = new HashSet<Integer>();
         // Kafka's keyed collections take quadratic time for equal keys.
         for (int i = 0; i < entries && i - keys.size() < MAX_EQUAL_KEYS; i++) {

@@ -233,6 +233,8 @@ class ReleasedClusterIT {
                     release, brokers().stream().map(this::node).toList(), folder);
             states.create(states.commands(release.build()));
             traffic = new Traffic(admin, servers, 3);
+            // At full speed, the clients take the cores that the nodes need for their starts.
+            traffic.slowDown(Duration.ofMillis(20));
             traffic.awaitProgress("before the upgrade");
             upgrade.run();
             var today = states.commands(Build.in(Build.SOURCES));
