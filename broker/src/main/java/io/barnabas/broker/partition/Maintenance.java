@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Maintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+    private static final int SEGMENTS_A_TURN = 16;
     private static final long CHECK_MS = 1_000;
     private static final long MAX_STALL_CHECK_MS = 300_000;
 
@@ -133,16 +134,19 @@ public final class Maintenance implements AutoCloseable {
             var log = partition.log();
             long upTo = partition.deletableUpTo(logs.clock().nowMs());
             var view = log.view();
-            var worker = partition.worker();
-            Runnable deletion = () -> delete(partition, log, upTo);
             if (upTo > view.segment(0).baseOffset() && upTo >= view.segmentEndOffset(0)) {
-                // The deletion forces files first.
-                worker.execute(() -> worker.runLast(deletion));
+                deleteSoon(partition, log, upTo);
             }
         } catch (StorageException | CorruptRecordsException e) {
             // One damaged log must not keep retention from the logs after it. The check for stalls warns of it.
             LOG.debug("Retention of {} was not checked: {}", partition, e.getMessage());
         }
+    }
+
+    /** Each deleted segment costs an fsync, so the other partitions of the worker get their turns in between. */
+    private void deleteSoon(Partition partition, PartitionLog log, long upTo) {
+        var worker = partition.worker();
+        worker.execute(() -> worker.runLast(() -> delete(partition, log, upTo)));
     }
 
     private void delete(Partition partition, PartitionLog log, long upTo) {
@@ -151,9 +155,16 @@ public final class Maintenance implements AutoCloseable {
             return;
         }
         try {
-            int deleted = partition.deleteSegmentsUpTo(upTo);
+            var view = log.view();
+            long end = view.segmentCount() > SEGMENTS_A_TURN
+                    ? Math.min(upTo, view.segment(SEGMENTS_A_TURN).baseOffset())
+                    : upTo;
+            int deleted = partition.deleteSegmentsUpTo(end);
             if (deleted > 0) {
                 LOG.info("Deleted {} old segments of {}", deleted, partition);
+                if (end < upTo) {
+                    deleteSoon(partition, log, upTo);
+                }
             }
         } catch (StorageException e) {
             LOG.error("Cannot delete old segments of {}: {}", partition, e.getMessage());

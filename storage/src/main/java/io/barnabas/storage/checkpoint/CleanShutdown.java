@@ -66,10 +66,9 @@ public final class CleanShutdown {
         if (disk.exists(summary)) {
             disk.delete(summary);
         }
-        if (!disk.delete(logDirectory.resolve(FILE))) {
-            return false;
-        }
+        boolean wasMarked = disk.delete(logDirectory.resolve(FILE));
+        // Also after a kill: a power loss must not bring back other checkpoints than those that this start has read.
         disk.forceDirectory(logDirectory);
-        return true;
+        return wasMarked;
     }
 }

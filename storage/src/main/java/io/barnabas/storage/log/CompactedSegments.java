@@ -41,30 +41,54 @@ final class CompactedSegments {
         if (!log.segmentList.beginSwap(cleaned, old.get(old.size() - 1).baseOffset() + 1)) {
             return false;
         }
-        var directory = log.context.directory();
         long deleteMs = nowMs + log.config.fileDeleteDelayMs();
         try {
-            cleaned.rename(SegmentNames.CLEANED, SegmentNames.SWAP);
+            cleaned.renameBatches(SegmentNames.CLEANED, SegmentNames.SWAP);
+            cleaned.renameIndexes(SegmentNames.CLEANED, SegmentNames.SWAP);
             log.unlisted.forget(
                     cleaned.baseOffset() + 1, old.get(old.size() - 1).baseOffset() + 1);
+            // From here on, a start completes the swap.
+            forceNames();
             log.chain.replace(old, cleaned);
             log.damage = damage;
             log.publish();
-            var retired = new ArrayList<Path>();
-            for (var segment : old) {
-                if (segment.baseOffset() != cleaned.baseOffset()) {
-                    log.producers.retireSnapshot(segment.baseOffset()).ifPresent(retired::add);
-                }
-            }
-            log.chain.retire(old, deleteMs);
-            log.context.deletes().add(directory, retired, deleteMs);
-            cleaned.rename(SegmentNames.SWAP, "");
+            retire(old, deleteMs);
+            install(cleaned);
             return true;
         } catch (IOException e) {
             throw log.failed("swap compacted segments of", e);
         } finally {
             log.segmentList.endChange();
         }
+    }
+
+    /** A start keeps the old segments behind the last batch of the replacement, so none may lose its indexes first. */
+    private void retire(List<Segment> old, long deleteMs) throws IOException {
+        log.chain.moveAside(old);
+        var retired = new ArrayList<Path>();
+        for (var segment : old) {
+            segment.retireBatches(retired);
+        }
+        old.get(0).retireIndexes(retired);
+        forceNames();
+        for (var segment : old.subList(1, old.size())) {
+            segment.retireIndexes(retired);
+            log.producers.retireSnapshot(segment.baseOffset()).ifPresent(retired::add);
+        }
+        log.context.deletes().add(log.context.directory(), retired, deleteMs);
+    }
+
+    private void install(Segment cleaned) throws IOException {
+        cleaned.renameBatches(SegmentNames.SWAP, "");
+        if (!cleaned.transactionIndex().isEmpty()) {
+            // Beside a .log.swap, a start deletes each index with a plain name. Only this one would not be missed.
+            forceNames();
+        }
+        cleaned.renameIndexes(SegmentNames.SWAP, "");
+    }
+
+    private void forceNames() throws IOException {
+        log.context.disk().forceDirectory(log.context.path());
     }
 
     /**

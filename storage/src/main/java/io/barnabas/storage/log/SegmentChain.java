@@ -273,7 +273,7 @@ final class SegmentChain {
         return first >= 0 && first + range.size() < segments.length;
     }
 
-    /** Replaces several segments by one. The caller must publish a view, then {@link #retire} the old ones. */
+    /** Replaces several segments by one. The caller must publish a view, then retire the old ones. */
     void replace(List<Segment> old, Segment replacement) {
         var changed = new ArrayList<>(all());
         int first = Collections.indexOfSubList(changed, old);
@@ -282,14 +282,17 @@ final class SegmentChain {
         segments = changed.toArray(Segment[]::new);
     }
 
-    /** Renames the files of removed segments, and schedules their deletion for {@code deleteMs}. */
+    /**
+     * Renames the files of removed segments, and schedules their deletion for {@code deleteMs}. They go durably and one by
+     * one, so that a power loss leaves no gap, and no segment without its transaction index.
+     */
     void retire(List<Segment> old, long deleteMs) throws IOException {
-        if (toKeep != null) {
-            moveAside(old, toKeep);
-        }
+        moveAside(old);
         var paths = new ArrayList<Path>();
         for (var segment : old) {
-            segment.retire(paths);
+            segment.retireBatches(paths);
+            context.disk().forceDirectory(context.path());
+            segment.retireIndexes(paths);
         }
         context.deletes().add(context.directory(), paths, deleteMs);
     }
@@ -299,8 +302,12 @@ final class SegmentChain {
         toKeep = keep;
     }
 
-    /** The newest segment goes first, so that a crash leaves no gap in the log. */
-    private void moveAside(List<Segment> old, Keep keep) throws IOException {
+    /** Moves those that must be kept. The newest goes first, so that a crash leaves no gap in the log. */
+    void moveAside(List<Segment> old) throws IOException {
+        var keep = toKeep;
+        if (keep == null) {
+            return;
+        }
         var newestFirst = old.stream()
                 .filter(segment -> segment.baseOffset() > keep.aboveOffset && segment.sizeBytes() > 0)
                 .sorted(Comparator.comparingLong(Segment::baseOffset).reversed())
@@ -309,8 +316,9 @@ final class SegmentChain {
             force.batchesOf(segment);
             var file = segment.log().path();
             context.disk().rename(file, keep.directory.resolve(file.getFileName()));
+            context.disk().forceDirectory(keep.directory);
+            context.disk().forceDirectory(context.path());
         }
-        context.disk().forceDirectory(keep.directory);
     }
 
     int size() {

@@ -64,7 +64,7 @@ final class SegmentListFile {
 
     /**
      * The log's owner calls this before it removes or replaces the segments with these offsets, and {@link #endChange}
-     * afterwards.
+     * afterwards. It makes all names in the directory durable.
      *
      * @return false if there is no file descriptor for this, so that the change must wait
      */
@@ -94,6 +94,8 @@ final class SegmentListFile {
             }
             if (mayBeSealed) {
                 unlist(first, endOffset, replacement);
+            } else {
+                log.context.disk().forceDirectory(log.context.path());
             }
             isChanging = true;
             return true;

@@ -29,7 +29,7 @@ final class UnlistedSegments {
         return List.copyOf(notes);
     }
 
-    /** Must come before the next segment gets its file, so that no crash keeps that and loses the note. */
+    /** Must come before the next segment gets its file, so that no kill leaves that without the note. */
     void rolled(Segment segment) {
         if (!context.isCopy()) {
             write(new RollNote(segment.baseOffset(), segment.sizeBytes()));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.barnabas.storage.damage.DowngradeBar;
 import io.barnabas.storage.damage.SegmentList;
@@ -42,6 +43,7 @@ final class Leftovers {
 
     private static void remove(Disk disk, Path directory, List<String> names) throws IOException {
         long firstCleaned = Long.MAX_VALUE;
+        var cleaned = new ArrayList<String>();
         var swaps = new ArrayList<String>();
         for (var name : names) {
             var offset = SegmentNames.leadingOffset(name);
@@ -49,7 +51,7 @@ final class Leftovers {
                 disk.delete(directory.resolve(name));
             } else if (name.endsWith(SegmentNames.CLEANED) && offset.isPresent()) {
                 firstCleaned = Math.min(firstCleaned, offset.getAsLong());
-                disk.delete(directory.resolve(name));
+                cleaned.add(name);
             } else if (name.endsWith(SegmentNames.SWAP) && offset.isPresent()) {
                 swaps.add(name);
             }
@@ -62,6 +64,13 @@ final class Leftovers {
                 finished.add(name);
             }
         }
+        if (!swaps.isEmpty()) {
+            // A start after a power loss must come to the same decision.
+            disk.forceDirectory(directory);
+        }
+        for (var name : cleaned) {
+            disk.delete(directory.resolve(name));
+        }
         if (!finished.isEmpty()) {
             takePlace(disk, directory, finished);
         }
@@ -71,7 +80,7 @@ final class Leftovers {
         long from = Long.MAX_VALUE;
         long to = Long.MIN_VALUE;
         for (var name : swaps) {
-            if (name.endsWith(SegmentNames.LOG + SegmentNames.SWAP)) {
+            if (isLogSwap(name)) {
                 long base = SegmentNames.leadingOffset(name).getAsLong();
                 from = Math.min(from, base);
                 to = Math.max(to, nextOffset(disk, directory.resolve(name), base));
@@ -85,6 +94,18 @@ final class Leftovers {
                 disk.delete(directory.resolve(name));
             }
         }
+        disk.forceDirectory(directory);
+        // Beside a .log.swap, the next start would take a renamed index for an old one.
+        var byKind = swaps.stream().collect(Collectors.partitioningBy(Leftovers::isLogSwap));
+        install(disk, directory, byKind.get(true));
+        install(disk, directory, byKind.get(false));
+    }
+
+    private static boolean isLogSwap(String name) {
+        return name.endsWith(SegmentNames.LOG + SegmentNames.SWAP);
+    }
+
+    private static void install(Disk disk, Path directory, List<String> swaps) throws IOException {
         for (var name : swaps) {
             var plain = name.substring(0, name.length() - SegmentNames.SWAP.length());
             disk.rename(directory.resolve(name), directory.resolve(plain));

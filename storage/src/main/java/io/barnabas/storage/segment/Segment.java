@@ -100,7 +100,7 @@ public final class Segment {
     }
 
     /**
-     * Creates the segment that a compaction writes to. Its files end in {@code .cleaned} until {@link #rename}. Deletes
+     * Creates the segment that a compaction writes to. Its files end in {@code .cleaned} until {@link #renameBatches}. Deletes
      * the files that an earlier attempt left.
      */
     public static Segment createCleaned(OpenFiles files, Path directory, long baseOffset) throws IOException {
@@ -118,16 +118,26 @@ public final class Segment {
         }
     }
 
-    /**
-     * Replaces the last suffix of all file names, starting with the {@code .log} file. Only the log's owner may call
-     * this.
-     */
-    public void rename(String oldSuffix, String newSuffix) throws IOException {
-        for (var file : files()) {
-            var name = file.path().getFileName().toString();
-            var plain = name.substring(0, name.length() - oldSuffix.length());
-            file.rename(file.path().resolveSibling(plain + newSuffix));
+    /** Replaces the last suffix of the names of the indexes. Only the log's owner may call this. */
+    public void renameIndexes(String oldSuffix, String newSuffix) throws IOException {
+        for (var file : indexFiles()) {
+            rename(file, oldSuffix, newSuffix);
         }
+    }
+
+    /** Likewise for the {@code .log} file. */
+    public void renameBatches(String oldSuffix, String newSuffix) throws IOException {
+        rename(log(), oldSuffix, newSuffix);
+    }
+
+    private static void rename(LeasedFile file, String oldSuffix, String newSuffix) throws IOException {
+        var name = file.path().getFileName().toString();
+        var plain = name.substring(0, name.length() - oldSuffix.length());
+        file.rename(file.path().resolveSibling(plain + newSuffix));
+    }
+
+    private List<LeasedFile> indexFiles() {
+        return List.of(offsetIndex.file(), timeIndex.file(), transactionIndex.file());
     }
 
     private List<LeasedFile> files() {
@@ -549,17 +559,26 @@ public final class Segment {
     }
 
     /**
-     * Renames the files to {@code .deleted} and adds their new paths to the list. Reads that hold a lease can finish.
+     * Renames the {@code .log} file to {@code .deleted} and adds its new path to the list. Reads that hold a lease can finish.
      * Only the log's owner may call this.
      */
-    public void retire(List<Path> retired) throws IOException {
-        for (var file : files()) {
-            var to = file.path().resolveSibling(file.path().getFileName() + SegmentNames.DELETED);
-            if (file.rename(to)) {
-                retired.add(to);
-            }
-            file.discard();
+    public void retireBatches(List<Path> retired) throws IOException {
+        retire(log(), retired);
+    }
+
+    /** Likewise for the indexes. */
+    public void retireIndexes(List<Path> retired) throws IOException {
+        for (var file : indexFiles()) {
+            retire(file, retired);
         }
+    }
+
+    private static void retire(LeasedFile file, List<Path> retired) throws IOException {
+        var to = file.path().resolveSibling(file.path().getFileName() + SegmentNames.DELETED);
+        if (file.rename(to)) {
+            retired.add(to);
+        }
+        file.discard();
     }
 
     /** Must be called after the partition's directory was renamed. Only the log's owner may call this. */
