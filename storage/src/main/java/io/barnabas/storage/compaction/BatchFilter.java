@@ -1,19 +1,14 @@
 package io.barnabas.storage.compaction;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
-import io.barnabas.protocol.heap.HeapShare;
-import io.barnabas.protocol.record.OversizedRecordException;
-import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
-import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.RecordCursor;
-import io.barnabas.protocol.record.TimestampType;
+import io.barnabas.protocol.record.RecordSelection;
+import io.barnabas.protocol.record.StreamedBatch;
 import io.barnabas.storage.log.CompactionLeftovers;
 import io.barnabas.storage.log.WaitingBytes;
 import io.barnabas.storage.producer.LastRecord;
@@ -22,13 +17,10 @@ import io.barnabas.storage.producer.LastRecord;
  * Decides which records of each batch stay, by Kafka's rules. Of each key, only the latest record stays. Tombstones,
  * and transaction markers without remaining records, stay until their batch's delete horizon, which the first
  * compaction sets. Unlike in Kafka, they also wait for the other replicas ({@link RemovalLimit}). Records of aborted transactions are removed. The last batch of each producer and the batch that ends
- * at the high watermark stay at least as empty batches. A batch whose records do not fit into the memory stays as it is:
- * a batch of some kilobytes may contain gigabytes. Batches must come in the order of the log. Not thread-safe.
+ * at the high watermark stay at least as empty batches. No record is held in memory, because a batch of
+ * some kilobytes may contain gigabytes. Batches must come in the order of the log. Not thread-safe.
  */
 final class BatchFilter {
-    /** The heap that the records of one batch may take. */
-    static final long MAX_HEAP_BYTES = HeapShare.COMPACTED_BATCH.bytes();
-
     private final OffsetMap latest;
     private final ReplacedOffsets replaced;
     private final CleanedTransactions transactions;
@@ -37,7 +29,7 @@ final class BatchFilter {
     private final long highWatermark;
     private final long deleteRetentionMs;
     private final long nowMs;
-    private final long maxHeapBytes;
+    private final int maxHeldBytes;
     private final WaitingTally waiting = new WaitingTally();
     /** For each producer with an open transaction, whether any of its batches has stayed. */
     private final Map<Long, Boolean> keepsData = new HashMap<>();
@@ -52,7 +44,7 @@ final class BatchFilter {
     /**
      * @param producers the last record of each producer that the log remembers, by producer id
      * @param deleteRetentionMs {@code delete.retention.ms}
-     * @param maxHeapBytes the heap that the records of one batch may take
+     * @param maxHeldBytes see {@link RecordSelection#toBatch}
      */
     BatchFilter(
             OffsetMap latest,
@@ -63,7 +55,7 @@ final class BatchFilter {
             long highWatermark,
             long deleteRetentionMs,
             long nowMs,
-            long maxHeapBytes) {
+            int maxHeldBytes) {
         this.latest = latest;
         this.replaced = replaced;
         this.transactions = transactions;
@@ -72,7 +64,7 @@ final class BatchFilter {
         this.highWatermark = highWatermark;
         this.deleteRetentionMs = deleteRetentionMs;
         this.nowMs = nowMs;
-        this.maxHeapBytes = maxHeapBytes;
+        this.maxHeldBytes = maxHeldBytes;
     }
 
     long recordsRead() {
@@ -98,12 +90,12 @@ final class BatchFilter {
      *
      * @throws io.barnabas.protocol.record.CorruptRecordsException if the records are damaged
      */
-    ByteBuffer filter(RecordBatch batch) throws IOException {
+    StreamedBatch filter(RecordBatch batch) throws IOException {
         var kept = keptBytes(batch);
         if (batch.isControl()) {
             // The next compaction will find this marker needless.
             if (Boolean.FALSE.equals(keepsData.remove(batch.producerId())) && kept != null) {
-                waiting.add(new WaitingBytes(false, WaitingBytes.NO_HORIZON, batch.lastOffset(), kept.remaining()));
+                waiting.add(new WaitingBytes(false, WaitingBytes.NO_HORIZON, batch.lastOffset(), kept.sizeBytes()));
             }
         } else if (batch.isTransactional()) {
             keepsData.merge(batch.producerId(), kept != null, Boolean::logicalOr);
@@ -111,27 +103,19 @@ final class BatchFilter {
         return kept;
     }
 
-    private ByteBuffer keptBytes(RecordBatch batch) throws IOException {
+    private StreamedBatch keptBytes(RecordBatch batch) throws IOException {
         boolean needlessMarker = batch.isControl() && transactions.isNeedless(batch);
         boolean discards = batch.isControl() ? needlessMarker && markerMayGo(batch) : transactions.isAborted(batch);
         boolean mustStay = isLastOfProducer(batch) || batch.nextOffset() == highWatermark;
         if (discards) {
             return mustStay ? emptied(batch) : null;
         }
-        List<Record> kept;
-        long readBefore = recordsRead;
-        try {
-            kept = keptOf(batch);
-        } catch (OversizedRecordException e) {
-            recordsRead = readBefore + batch.count();
-            recordsKept += batch.count();
-            return batch.bytes();
-        }
-        if (kept.isEmpty()) {
+        var kept = keptOf(batch);
+        if (kept.records.count() == 0) {
             return mustStay ? emptied(batch) : null;
         }
-        recordsKept += kept.size();
-        int expiring = needlessMarker ? 1 : tombstones(kept);
+        recordsKept += kept.records.count();
+        int expiring = needlessMarker ? 1 : kept.tombstones;
         if (expiring > 0) {
             noteExpiring(batch);
             if (!isWithinLimit(batch)) {
@@ -140,31 +124,22 @@ final class BatchFilter {
             }
         }
         boolean startsHorizon = horizonMs(batch) == WaitingBytes.NO_HORIZON && expiring > 0 && isWithinLimit(batch);
-        var bytes =
-                kept.size() == batch.count() && !startsHorizon ? batch.bytes() : rebuilt(batch, kept, startsHorizon);
+        var horizon = startsHorizon ? OptionalLong.of(nowMs + deleteRetentionMs) : batch.deleteHorizonMs();
+        var bytes = kept.records.count() == batch.count() && !startsHorizon
+                ? StreamedBatch.of(batch.bytes())
+                : kept.records.toBatch(horizon, maxHeldBytes);
         if (expiring > 0) {
             long horizonMs = startsHorizon ? nowMs + deleteRetentionMs : horizonMs(batch);
             waiting.add(new WaitingBytes(
                     needlessMarker && horizonMs != WaitingBytes.NO_HORIZON, horizonMs, batch.lastOffset(), (long)
-                            (bytes.remaining() * (needlessMarker ? 1 : shareOfTombstones(kept)))));
+                            (bytes.sizeBytes() * (needlessMarker ? 1 : kept.shareOfTombstones()))));
         }
         return bytes;
     }
 
-    private static double shareOfTombstones(List<Record> records) {
-        double all = 0;
-        double tombstones = 0;
-        for (var record : records) {
-            long bytes = RecordBatchBuilder.contentBytes(record.key(), record.value(), record.headers());
-            all += bytes;
-            tombstones += record.hasValue() ? 0 : bytes;
-        }
-        return tombstones / all;
-    }
-
-    private ByteBuffer emptied(RecordBatch batch) {
+    private StreamedBatch emptied(RecordBatch batch) {
         noteExpiring(batch);
-        return batch.withoutRecords();
+        return StreamedBatch.of(batch.withoutRecords());
     }
 
     /** Called for a batch that stays, but may disappear although no later record replaces it. */
@@ -207,69 +182,58 @@ final class BatchFilter {
                 : batch.isControl() && batch.producerEpoch() == last.epoch();
     }
 
-    private List<Record> keptOf(RecordBatch batch) {
+    private KeptRecords keptOf(RecordBatch batch) {
+        var kept = new KeptRecords(batch);
         if (!batch.isControl() && replaced.containsAll(batch)) {
             recordsRead += batch.count();
-            return List.of();
+            return kept;
         }
         boolean isKnown = replaced.knows(batch);
-        var kept = new ArrayList<Record>(Math.max(0, Math.min(batch.count(), 1_024)));
         boolean tombstonesGo = isWithinLimit(batch) && hasHorizonUpTo(batch, nowMs);
-        try (var cursor = batch.cursor()) {
-            cursor.limitHeap(maxHeapBytes);
+        try (var cursor = DirtyKeys.keysOf(batch)) {
             while (cursor.advance()) {
                 recordsRead++;
-                if (batch.isControl() || stays(cursor, isKnown, tombstonesGo)) {
-                    kept.add(cursor.record());
+                if (batch.isControl() || stays(cursor, DirtyKeys.offsetOf(cursor, batch), isKnown, tombstonesGo)) {
+                    kept.add(cursor);
                 }
             }
         }
         return kept;
     }
 
-    private boolean stays(RecordCursor record, boolean isKnown, boolean tombstonesGo) {
-        if (record.offset() > latest.latestOffset()) {
+    private boolean stays(RecordCursor record, long offset, boolean isKnown, boolean tombstonesGo) {
+        if (offset > latest.latestOffset()) {
             return true;
         }
         if (!record.hasKey()) {
             keyless++;
             return false;
         }
-        boolean isReplaced = isKnown ? replaced.contains(record.offset()) : record.offset() < latest.get(record.key());
+        boolean isReplaced = isKnown ? replaced.contains(offset) : offset < latest.get(record.key());
         return !isReplaced && (record.hasValue() || !tombstonesGo);
     }
 
-    private static int tombstones(List<Record> records) {
-        int count = 0;
-        for (var record : records) {
+    private static final class KeptRecords {
+        final RecordSelection records;
+        int tombstones;
+        long tombstoneBytes;
+        long allBytes;
+
+        KeptRecords(RecordBatch batch) {
+            records = new RecordSelection(batch);
+        }
+
+        void add(RecordCursor record) {
+            records.add(record);
+            allBytes += record.contentBytes();
             if (!record.hasValue()) {
-                count++;
+                tombstones++;
+                tombstoneBytes += record.contentBytes();
             }
         }
-        return count;
-    }
 
-    private ByteBuffer rebuilt(RecordBatch batch, List<Record> kept, boolean startsHorizon) {
-        var builder = new RecordBatchBuilder()
-                .compression(batch.compression())
-                .baseOffset(batch.baseOffset())
-                .partitionLeaderEpoch(batch.partitionLeaderEpoch())
-                .producer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
-        if (batch.isTransactional()) {
-            builder.transactional();
+        double shareOfTombstones() {
+            return (double) tombstoneBytes / allBytes;
         }
-        if (batch.isControl()) {
-            builder.control();
-        }
-        if (batch.timestampType() == TimestampType.LOG_APPEND_TIME) {
-            builder.appendTime(batch.maxTimestamp());
-        }
-        if (startsHorizon) {
-            builder.deleteHorizon(nowMs + deleteRetentionMs);
-        } else {
-            batch.deleteHorizonMs().ifPresent(builder::deleteHorizon);
-        }
-        kept.forEach(builder::append);
-        return builder.lastOffset(batch.lastOffset()).build();
     }
 }

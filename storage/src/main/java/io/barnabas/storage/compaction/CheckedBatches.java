@@ -2,13 +2,17 @@ package io.barnabas.storage.compaction;
 
 import java.io.IOException;
 
+import io.barnabas.protocol.heap.HeapShare;
 import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.Segment;
 
 /** Reads the batches of a segment for a compaction: throttled, and each with its checksum verified. */
 final class CheckedBatches {
+    private static final long MAX_BATCH_BYTES = HeapShare.COMPACTED_BATCH.bytes();
+
     private CheckedBatches() {}
 
     interface Reader {
@@ -31,7 +35,7 @@ final class CheckedBatches {
             var scan = new BatchScan(
                     channel, position, segment.sizeBytes(), context.settings().bufferBytes());
             long nextOffset = segment.baseOffset();
-            while (scan.next()) {
+            while (next(segment, scan)) {
                 context.goOn();
                 var batch = scan.batch();
                 context.throttle(batch.sizeBytes());
@@ -46,7 +50,7 @@ final class CheckedBatches {
                             segment, "The offsets of " + segment + " go back at " + nextOffset);
                 }
                 nextOffset = batch.nextOffset();
-                if (!reader.take(batch)) {
+                if (!give(segment, batch, reader)) {
                     return false;
                 }
             }
@@ -57,6 +61,31 @@ final class CheckedBatches {
             return true;
         } finally {
             segment.log().release();
+        }
+    }
+
+    /** Like {@link BatchScan#next}, but throws {@link OversizedBatchException} at a batch that would exhaust the heap. */
+    static boolean next(Segment segment, BatchScan scan) throws IOException {
+        if (!scan.nextHeader()) {
+            return false;
+        }
+        if (scan.sizeBytes() > MAX_BATCH_BYTES) {
+            throw new OversizedBatchException(
+                    segment,
+                    scan.baseOffset(),
+                    "It takes " + scan.sizeBytes() + " bytes, but there is memory for only " + MAX_BATCH_BYTES);
+        }
+        scan.load();
+        return true;
+    }
+
+    private static boolean give(Segment segment, RecordBatch batch, Reader reader)
+            throws IOException, CleaningStoppedException {
+        try {
+            return reader.take(batch);
+        } catch (OversizedRecordException e) {
+            // This is no damage, so no repair would help.
+            throw new OversizedBatchException(segment, batch.baseOffset(), e.getMessage());
         }
     }
 }

@@ -3,14 +3,13 @@ package io.barnabas.storage.compaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
+import io.barnabas.protocol.record.StreamedBatch;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.segment.Segment;
 
 /** Writes the batches that a compaction or a repair keeps to a new segment, as long as the disk has room. Not thread-safe. */
 public final class CleanedSegmentWriter {
-    private static final int MAX_TIMESTAMP_AT = 35;
-
     private final Segment cleaned;
     private final LogDirectory directory;
     private final int indexIntervalBytes;
@@ -25,10 +24,17 @@ public final class CleanedSegmentWriter {
     }
 
     public void append(ByteBuffer kept, long lastOffset) throws IOException {
-        int sizeBytes = kept.remaining();
+        append(StreamedBatch.of(kept), lastOffset);
+    }
+
+    void append(StreamedBatch kept, long lastOffset) throws IOException {
         int position = Math.addExact(cleaned.sizeBytes(), out.position());
-        long maxTimestampMs = kept.getLong(kept.position() + MAX_TIMESTAMP_AT);
-        cleaned.note(position, sizeBytes, lastOffset, maxTimestampMs, indexIntervalBytes);
+        cleaned.note(position, kept.sizeBytes(), lastOffset, kept.maxTimestamp(), indexIntervalBytes);
+        kept.writeTo(this::put);
+    }
+
+    private void put(ByteBuffer kept) throws IOException {
+        int sizeBytes = kept.remaining();
         if (sizeBytes > out.remaining()) {
             writeOut();
         }

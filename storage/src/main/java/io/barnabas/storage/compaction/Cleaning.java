@@ -150,7 +150,7 @@ final class Cleaning {
                 log.view().highWatermark(),
                 plan.config().deleteRetentionMs(),
                 context.nowMs(),
-                BatchFilter.MAX_HEAP_BYTES);
+                context.settings().heldBatchBytes());
     }
 
     /**
@@ -210,8 +210,8 @@ final class Cleaning {
         trial.leftBytes = roomBytes;
         scan(group, known, batch -> {
             var kept = trialFilter.filter(batch);
-            trial.changes |= !batch.bytes().equals(kept);
-            trial.leftBytes -= kept == null ? 0 : kept.remaining();
+            trial.changes |= kept == null || !kept.isSameAs(batch);
+            trial.leftBytes -= kept == null ? 0 : kept.sizeBytes();
             return !trial.changes || trial.leftBytes >= 0;
         });
         return trial;
@@ -287,8 +287,8 @@ final class Cleaning {
             bytesRead += batch.sizeBytes();
             var kept = filter.filter(batch);
             if (kept != null) {
-                context.throttle(kept.remaining());
-                bytesWritten += kept.remaining();
+                context.throttle(kept.sizeBytes());
+                bytesWritten += kept.sizeBytes();
                 writer.append(kept, batch.lastOffset());
             }
             return true;

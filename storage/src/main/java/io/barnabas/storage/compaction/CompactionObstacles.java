@@ -43,6 +43,9 @@ public final class CompactionObstacles {
         if (compactor == null) {
             return new Obstacle(StallCause.CLEANER_OFF, offset, "The broker has log.cleaner.enable=false.");
         }
+        if (!plan.view().damage().isEmpty()) {
+            return new Obstacle(StallCause.ERROR, offset, "The log is damaged, and waits for its repair.");
+        }
         return plan.log().isMoving()
                 ? new Obstacle(StallCause.MOVING, offset, "The log is being moved to another log directory.")
                 : new Obstacle(StallCause.CLEANER_BUSY, offset, "The threads of compaction do not keep up.");

@@ -25,6 +25,8 @@ public record CompactionSettings(
     public static final CompactionSettings DEFAULT =
             new CompactionSettings(1, 128L << 20, 0.9, 512 << 10, Double.MAX_VALUE, 15_000);
 
+    private static final int MAX_HELD_BATCH_BYTES = 1 << 20;
+
     /** An empty map for one thread. If the heap cannot spare the configured size, a compaction needs more passes. */
     OffsetMap newMap(LongConsumer replaced) {
         int slots = maxSlots();
@@ -41,6 +43,11 @@ public record CompactionSettings(
         long mapsBytes = HeapShare.COMPACTION_KEYS.bytes() / (OffsetMap.SLOT_BYTES + 1) * OffsetMap.SLOT_BYTES;
         long allBytes = Math.min(dedupeBufferBytes, OffsetMap.finalBytes(mapsBytes));
         return OffsetMap.slotsIn(allBytes / Math.max(1, threads));
+    }
+
+    /** Up to this size, a filtered batch is built in memory. By default, that is about {@code message.max.bytes}. */
+    int heldBatchBytes() {
+        return (int) Math.min(MAX_HELD_BATCH_BYTES, 4L * bufferBytes());
     }
 
     /** The size of each of a thread's two buffers. All buffers together take at most 1/16 of the heap. */

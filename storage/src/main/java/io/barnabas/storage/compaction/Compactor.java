@@ -227,6 +227,9 @@ public final class Compactor {
     private void leaveAlone(PartitionLog log, Throwable cause) {
         if (cause instanceof CorruptRecordsException) {
             log.suspect(cause instanceof DamagedSegmentException in ? in.segmentOffset() : SuspectLogs.NO_OFFSET);
+        } else if (cause instanceof OversizedBatchException in) {
+            // A damaged length looks the same.
+            log.suspect(in.segmentOffset());
         }
         var message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         failures.put(log, new CompactionFailure(false, message, clock.nowMs() + RETRY_AFTER_ERROR_MS));

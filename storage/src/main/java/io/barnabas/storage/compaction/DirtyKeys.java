@@ -4,15 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.RecordCursor;
 import io.barnabas.storage.producer.AbortedTransaction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads the keys in the dirty part of a log into an {@link OffsetMap}, until the map is full. Not thread-safe. */
 final class DirtyKeys {
-    private static final Logger LOG = LoggerFactory.getLogger(DirtyKeys.class);
+    private static final int MAX_WHOLE_KEY_BYTES = 64 << 10;
 
     private final CompactionPlan plan;
     private final CleaningContext context;
@@ -57,26 +55,39 @@ final class DirtyKeys {
         return found;
     }
 
+    /** Reads keys of any size in the form in which the map knows them. */
+    static RecordCursor keysOf(RecordBatch batch) {
+        var cursor = batch.keys();
+        cursor.abridgeKeysAbove(MAX_WHOLE_KEY_BYTES);
+        return cursor;
+    }
+
+    /**
+     * The offset by which a compaction orders a record. Nobody has checked the offsets within an uncompressed batch, and
+     * a record that claims a later one would outlive its tombstone.
+     */
+    static long offsetOf(RecordCursor record, RecordBatch batch) {
+        return batch.count() == batch.lastOffsetDelta() + 1
+                ? batch.baseOffset() + record.index()
+                : Math.min(record.offset(), batch.lastOffset());
+    }
+
     /** False once the map is full. */
     private boolean take(RecordBatch batch) throws IOException {
         if (batch.isControl()) {
             transactions.isNeedless(batch);
         } else if (!transactions.isAborted(batch)) {
-            try (var cursor = batch.keys()) {
-                cursor.limitHeap(BatchFilter.MAX_HEAP_BYTES);
+            try (var cursor = keysOf(batch)) {
                 while (cursor.advance()) {
-                    cursor.limitHeap(BatchFilter.MAX_HEAP_BYTES);
-                    replaced.read(batch, cursor.offset());
-                    if (cursor.hasKey() && cursor.offset() >= plan.firstDirtyOffset()) {
+                    long offset = offsetOf(cursor, batch);
+                    replaced.read(batch, offset);
+                    if (cursor.hasKey() && offset >= plan.firstDirtyOffset()) {
                         if (map.isFull()) {
                             return false;
                         }
-                        map.put(cursor.key(), cursor.offset());
+                        map.put(cursor.key(), offset);
                     }
                 }
-            } catch (OversizedRecordException e) {
-                // No key from here on replaces earlier records, so nothing is lost.
-                LOG.debug("A key in the batch at offset {} does not fit into the memory", batch.baseOffset(), e);
             }
         }
         if (batch.lastOffset() >= plan.firstDirtyOffset()) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.storage.log.WaitingBytes;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.Segment;
@@ -50,15 +51,17 @@ final class WaitingSample {
                 -1,
                 0,
                 0,
-                BatchFilter.MAX_HEAP_BYTES);
+                0);
         long readBytes = 0;
         var channel = segment.log().acquire();
+        var scan = new BatchScan(channel, start, segment.sizeBytes(), PLACE_BYTES);
         try {
-            var scan = new BatchScan(channel, start, segment.sizeBytes(), PLACE_BYTES);
-            while (readBytes < PLACE_BYTES && scan.next()) {
+            while (readBytes < PLACE_BYTES && CheckedBatches.next(segment, scan)) {
                 readBytes += scan.batch().sizeBytes();
                 var unused = filter.filter(scan.batch());
             }
+        } catch (OversizedRecordException e) {
+            throw new OversizedBatchException(segment, scan.baseOffset(), e.getMessage());
         } finally {
             segment.log().release();
         }

@@ -80,6 +80,10 @@ public final class BatchScan {
                 || (buffer.getShort(at() + ATTRIBUTES_AT) & CONTROL) != 0;
     }
 
+    public int sizeBytes() {
+        return nextPosition - position;
+    }
+
     public long baseOffset() {
         return buffer.getLong(at());
     }

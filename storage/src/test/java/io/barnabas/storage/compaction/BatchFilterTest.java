@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class BatchFilterTest {
     private static final byte[] KEY = {1};
 
-    private static int recordsAfter(RecordBatch batch, long maxHeapBytes) throws IOException {
+    private static int recordsAfter(RecordBatch batch, int maxHeldBytes) throws IOException {
         var latest = new OffsetMap(10, 10, offset -> {});
         latest.put(ByteBuffer.wrap(KEY), batch.lastOffset());
         latest.seenUpTo(batch.lastOffset());
@@ -27,8 +27,11 @@ class BatchFilterTest {
                 100,
                 0,
                 0,
-                maxHeapBytes);
-        return new RecordBatch().wrap(filter.filter(batch), 0).count();
+                maxHeldBytes);
+        var kept = filter.filter(batch);
+        var bytes = ByteBuffer.allocate(kept.sizeBytes());
+        kept.writeTo(bytes::put);
+        return new RecordBatch().wrap(bytes, 0).count();
     }
 
     @Test
@@ -39,7 +42,7 @@ class BatchFilterTest {
 
     /** A compressed batch may contain more than the whole heap. */
     @Test
-    void aBatchThatDoesNotFitIntoTheMemoryStaysAsItIs() throws IOException {
+    void aBatchThatDoesNotFitIntoTheMemoryIsFilteredToo() throws IOException {
         var batch = new RecordBatch()
                 .wrap(
                         new RecordBatchBuilder()
@@ -49,7 +52,6 @@ class BatchFilterTest {
                                 .build(),
                         0);
         assertEquals(1, recordsAfter(batch, 300_000));
-        assertEquals(2, recordsAfter(batch, 150_000), "each record fits, but not both");
-        assertEquals(2, recordsAfter(batch, 50_000));
+        assertEquals(1, recordsAfter(batch, 0));
     }
 }

@@ -24,6 +24,9 @@ import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -183,11 +186,15 @@ class CompactionSimulation {
                 int kind = random.nextInt(6);
                 long producer = 1 + random.nextInt(2);
                 long transactional = 3 + random.nextInt(2);
-                if (kind < 2) {
-                    append(Batches.of(records()), false, false);
+                if (random.nextInt(60) == 0) {
+                    append(largeBatch(), false, false);
+                } else if (kind < 2) {
+                    append(Batches.of(codec(), records()), false, false);
                 } else if (kind < 4) {
                     append(
-                            Batches.idempotent(producer, (short) 0, written.nextSequence(producer), records()),
+                            MemoryRecords.withIdempotentRecords(
+                                            codec(), producer, (short) 0, written.nextSequence(producer), records())
+                                    .buffer(),
                             false,
                             false);
                 } else if (kind == 4 && written.isOpen(transactional)) {
@@ -195,12 +202,35 @@ class CompactionSimulation {
                     append(Batches.marker(transactional, (short) 0, commit, nowMs), true, commit);
                 } else {
                     append(
-                            Batches.transactional(
-                                    transactional, (short) 0, written.nextSequence(transactional), records()),
+                            MemoryRecords.withTransactionalRecords(
+                                            codec(),
+                                            transactional,
+                                            (short) 0,
+                                            written.nextSequence(transactional),
+                                            records())
+                                    .buffer(),
                             false,
                             false);
                 }
             }
+        }
+
+        Compression codec() {
+            return random.nextInt(4) == 0
+                    ? Compression.of(CompressionType.forId(1 + random.nextInt(4)))
+                            .build()
+                    : Compression.NONE;
+        }
+
+        /** One of its records unpacks to more than any buffer of the compaction holds. */
+        ByteBuffer largeBatch() {
+            var records = records();
+            int at = random.nextInt(records.length);
+            var large = StandardCharsets.UTF_8.encode("x".repeat(70_000) + random.nextInt(2));
+            records[at] = random.nextBoolean()
+                    ? new SimpleRecord(nowMs, large, records[at].value())
+                    : new SimpleRecord(nowMs, records[at].key(), large);
+            return Batches.of(Compression.zstd().build(), records);
         }
 
         SimpleRecord[] records() {
@@ -238,7 +268,7 @@ class CompactionSimulation {
                     1,
                     (long) OffsetMap.SLOT_BYTES * (4 + random.nextInt(30)),
                     0.9,
-                    200 + random.nextInt(3_000),
+                    20 + random.nextInt(random.nextBoolean() ? 60 : 3_000),
                     Double.MAX_VALUE,
                     1);
             int stopAfter = random.nextInt(4) == 0 ? random.nextInt(60) : Integer.MAX_VALUE;

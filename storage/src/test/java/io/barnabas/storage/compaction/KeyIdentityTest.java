@@ -70,6 +70,17 @@ class KeyIdentityTest {
                 keysAfterCompaction(withSecondDelta(batch("a", "b"), 2), batch("c"), batch("b")));
     }
 
+    /** If it stayed, it would outlive the tombstone of its key. */
+    @Test
+    void aRecordWithAnOffsetBeyondTheLogIsReplaced() throws IOException {
+        assertEquals(List.of("a", "b"), keysAfterCompaction(withSecondDelta(batch("a", "b"), 60), batch("b")));
+    }
+
+    @Test
+    void aRecordWithAnOffsetBeforeItsBatchReplacesEarlierOnes() throws IOException {
+        assertEquals(List.of("a", "b"), keysAfterCompaction(batch("b"), withSecondDelta(batch("a", "b"), -1)));
+    }
+
     private static ByteBuffer batch(String... keys) {
         var builder = new RecordBatchBuilder();
         for (var key : keys) {
@@ -79,7 +90,8 @@ class KeyIdentityTest {
     }
 
     private static ByteBuffer withSecondDelta(ByteBuffer batch, int delta) {
-        batch.put(RecordBatch.HEADER_SIZE_BYTES + RECORD_BYTES + OFFSET_DELTA_AT, (byte) (2 * delta));
+        batch.put(
+                RecordBatch.HEADER_SIZE_BYTES + RECORD_BYTES + OFFSET_DELTA_AT, (byte) ((delta << 1) ^ (delta >> 31)));
         var crc = new CRC32C();
         crc.update(batch.duplicate().position(ATTRIBUTES_AT));
         return batch.putInt(CRC_AT, (int) crc.getValue());

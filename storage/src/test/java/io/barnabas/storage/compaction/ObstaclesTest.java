@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.stall.StallCause;
+import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Batches;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.Obstacle;
 import io.barnabas.storage.log.PartitionLog;
@@ -145,6 +149,14 @@ class ObstaclesTest {
         assertHeldBy(StallCause.ERROR);
         log.deleteSegmentsUpTo(1, nowMs);
         assertGoesOn();
+    }
+
+    @Test
+    void damageThatACheckHasFound() throws IOException {
+        write(NOW, NOW, NOW);
+        var damage = List.of(DamagedRange.ofFiles(0, DamageCause.TRANSACTION_INDEX));
+        new DamagedSegments(log).mark(Map.of(log.view().segment(0), damage), log.truncations());
+        assertHeldBy(StallCause.ERROR);
     }
 
     @Test

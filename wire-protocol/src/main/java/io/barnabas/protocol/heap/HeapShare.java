@@ -67,7 +67,8 @@ public enum HeapShare {
     METRICS_PAGE(Use.LIMIT, 3.125, 4),
     UNPACKED_RECORD(Use.LIMIT, 3.125, 4),
     SNAPPY_BLOCK(Use.LIMIT, 12.5, 24),
-    COMPACTED_BATCH(Use.LIMIT, 6.25, 4),
+    /** As it is stored. Above it, a compaction stops, instead of ending the process for lack of memory. */
+    COMPACTED_BATCH(Use.LIMIT, 50),
     /** The most that an operator can ask for with {@code log.cleaner.io.buffer.size}. */
     COMPACTION_BUFFERS(Use.LIMIT, 6.25),
     COORDINATOR_RECORD(Use.LIMIT, 6.25, 4),

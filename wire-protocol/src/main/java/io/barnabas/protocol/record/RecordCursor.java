@@ -1,6 +1,8 @@
 package io.barnabas.protocol.record;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,9 +37,11 @@ public final class RecordCursor implements AutoCloseable {
     private int maxSizeBytes = Integer.MAX_VALUE;
     private long heapLeftBytes = Long.MAX_VALUE;
     private long maxTotalBytes = Long.MAX_VALUE;
+    private int maxWholeKeyBytes = Integer.MAX_VALUE;
     private int index = -1;
     private boolean sequential = true;
     private boolean plain = true;
+    private long contentStart;
     private long bodyEnd;
     private int offsetDelta;
     private long timestamp;
@@ -88,6 +92,14 @@ public final class RecordCursor implements AutoCloseable {
      */
     public void limitHeap(long maxBytes) {
         heapLeftBytes = maxBytes;
+    }
+
+    /**
+     * Makes {@link #key} return only so many bytes of a longer key, followed by the SHA-256 of its other bytes. The result
+     * still identifies the key, because it is longer than any key that stays whole.
+     */
+    public void abridgeKeysAbove(int sizeBytes) {
+        maxWholeKeyBytes = sizeBytes;
     }
 
     private void charge(int sizeBytes) {
@@ -149,8 +161,9 @@ public final class RecordCursor implements AutoCloseable {
         timestamp = appendTimestamp == Long.MIN_VALUE ? baseTimestamp + timestampDelta : appendTimestamp;
         offsetDelta = input.varint();
         sequential &= offsetDelta == index;
+        contentStart = input.position();
         keySizeBytes = input.varint();
-        key = payload(keySizeBytes, keepsKeys);
+        key = keySizeBytes > maxWholeKeyBytes ? abridgedKey() : payload(keySizeBytes, keepsKeys);
         valueSizeBytes = input.varint();
         value = payload(valueSizeBytes, keepsPayload);
         readHeaders();
@@ -158,6 +171,22 @@ public final class RecordCursor implements AutoCloseable {
             throw new CorruptRecordsException("Record " + index + " states a size of " + sizeBytes
                     + " bytes, but takes " + (sizeBytes + input.position() - bodyEnd));
         }
+    }
+
+    private ByteBuffer abridgedKey() {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM must have SHA-256", e);
+        }
+        long keyEnd = input.position() + keySizeBytes;
+        var abridged =
+                ByteBuffer.allocate(maxWholeKeyBytes + digest.getDigestLength()).put(payload(maxWholeKeyBytes, true));
+        while (input.position() < keyEnd) {
+            digest.update(input.piece((int) (keyEnd - input.position())));
+        }
+        return abridged.put(digest.digest()).flip();
     }
 
     private void readHeaders() {
@@ -220,6 +249,11 @@ public final class RecordCursor implements AutoCloseable {
     /** Milliseconds since 1970, −1 for none. */
     public long timestamp() {
         return timestamp;
+    }
+
+    /** The bytes that key, value and headers take before compression, with their lengths. */
+    public long contentBytes() {
+        return bodyEnd - contentStart;
     }
 
     public boolean hasKey() {

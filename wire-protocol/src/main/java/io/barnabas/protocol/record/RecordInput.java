@@ -142,6 +142,16 @@ final class RecordInput implements AutoCloseable {
         at += left;
     }
 
+    /** Returns at least one of the next bytes, without a copy. They are valid until the next read. */
+    ByteBuffer piece(int maxBytes) {
+        if (atEnd()) {
+            throw new CorruptRecordsException("The records end in the middle of a record");
+        }
+        var piece = window.slice(at, Math.min(maxBytes, end - at));
+        at += piece.remaining();
+        return piece;
+    }
+
     /** Returns the next bytes. They are a slice of the batch, or a copy if the batch is compressed. */
     ByteBuffer take(int sizeBytes) {
         if (stream == null) {
