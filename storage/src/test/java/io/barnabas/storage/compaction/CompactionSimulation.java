@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +53,7 @@ class CompactionSimulation {
     private static final Path DIR = Path.of("/data");
     private static final int STEPS = 100;
     private static final int KEYS = 12;
+    private static final int LOADED_KEYS = 4;
     private static final long DELETE_RETENTION_MS = 3_000;
 
     @AfterAll
@@ -187,7 +189,7 @@ class CompactionSimulation {
                 long producer = 1 + random.nextInt(2);
                 long transactional = 3 + random.nextInt(2);
                 if (random.nextInt(60) == 0) {
-                    append(largeBatch(), false, false);
+                    loadAndDelete();
                 } else if (kind < 2) {
                     append(Batches.of(codec(), records()), false, false);
                 } else if (kind < 4) {
@@ -222,14 +224,21 @@ class CompactionSimulation {
                     : Compression.NONE;
         }
 
-        /** One of its records unpacks to more than any buffer of the compaction holds. */
-        ByteBuffer largeBatch() {
-            var records = records();
-            int at = random.nextInt(records.length);
-            var large = StandardCharsets.UTF_8.encode("x".repeat(70_000) + random.nextInt(2));
-            records[at] = random.nextBoolean()
-                    ? new SimpleRecord(nowMs, large, records[at].value())
-                    : new SimpleRecord(nowMs, records[at].key(), large);
+        /** The keys are never used again. Other tombstones are mostly replaced before they expire. */
+        void loadAndDelete() throws StorageException {
+            var prefix = "load" + end() + "-";
+            append(largeBatch(prefix), false, false);
+            append(Batches.of(Batches.record(nowMs, prefix + random.nextInt(LOADED_KEYS), null)), false, false);
+        }
+
+        /** A bulk load with one record that unpacks to more than any buffer of the compaction, and is seldom replaced. */
+        ByteBuffer largeBatch(String keyPrefix) {
+            var records = new SimpleRecord[LOADED_KEYS];
+            Arrays.setAll(records, key -> Batches.record(nowMs, keyPrefix + key, "loaded"));
+            var large = "x".repeat(70_000) + random.nextInt(2);
+            records[random.nextInt(LOADED_KEYS)] = random.nextBoolean()
+                    ? Batches.record(nowMs, large, random.nextBoolean() ? "v" : null)
+                    : Batches.record(nowMs, "large", large);
             return Batches.of(Compression.zstd().build(), records);
         }
 
