@@ -173,14 +173,9 @@ public final class BrokerServer implements AutoCloseable {
         var incarnationId = environment.newId();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         if (missing.lacksTrustedRecords()) {
-            logs.forgetCleanShutdown();
+            logs.noteLostRecords();
         }
-        var intact = new IntactLogs(
-                logs,
-                environment::pageCacheId,
-                metadata.image().cluster().broker(config.nodeId()),
-                missing.lacksTrustedRecords(),
-                abandons);
+        var intact = new IntactLogs(logs, metadata.image().cluster().broker(config.nodeId()), abandons);
         var registration = Registration.of(config, identity, incarnationId, environment.advertisedListeners())
                 .previousBrokerEpoch(intact.previousBrokerEpoch());
         lifecycle = new BrokerLifecycle(

@@ -51,6 +51,7 @@ final class DamagePart implements BrokerPart {
                         .toList();
         reports = new DamageReports(repairs, scans, context.metadataDamage(), logs.clock());
         context.telemetry().healthSource(reports::addTo);
+        context.telemetry().healthSource(health -> DamageReports.addSetAside(logs.strays(), health));
     }
 
     LogRepairs repairs() {

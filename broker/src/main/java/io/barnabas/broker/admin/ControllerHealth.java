@@ -49,7 +49,10 @@ public final class ControllerHealth {
                     .filter(damage -> damage.topicName().equals(DamageReports.METADATA_TOPIC))
                     .toList());
         }
-        return health.topicsWithoutBackup(List.of()).stalledLogs(List.of()).uncleanElections(List.of());
+        return health.topicsWithoutBackup(List.of())
+                .stalledLogs(List.of())
+                .uncleanElections(List.of())
+                .setAside(List.of());
     }
 
     private MetadataDisk metadataDisk() {

@@ -15,7 +15,9 @@ import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.damage.RepairState;
 import io.barnabas.protocol.message.NodeReportResponse.DamageReport;
 import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
+import io.barnabas.protocol.message.NodeReportResponse.SetAsideReport;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.store.StrayLogs;
 
 /** Tells the metrics and the doctor of damaged logs and metadata, their repairs and the scan. Any thread. */
 public record DamageReports(
@@ -66,6 +68,18 @@ public record DamageReports(
                 metadata.get().stream().map(damage -> report(damage, clock)),
                 repairs.events().stream().map(this::report));
         health.damage(all.limit(MAX_NAMED).toList());
+    }
+
+    public static void addSetAside(StrayLogs strays, NodeHealth health) {
+        health.setAside(strays.setAside().stream()
+                .limit(MAX_NAMED)
+                .map(log -> new SetAsideReport()
+                        .topicName(log.partition().topic())
+                        .partition(log.partition().partition())
+                        .path(log.path().toAbsolutePath().toString())
+                        .fromOffset(log.startOffset())
+                        .endOffset(log.endOffset()))
+                .toList());
     }
 
     private static DamageReport report(MetadataDamage damage, Clock clock) {

@@ -6,6 +6,7 @@ import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Threads;
 import io.barnabas.storage.store.LogStore;
+import io.barnabas.storage.store.QuietLogFlush;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,7 @@ public final class Maintenance implements AutoCloseable {
                 this::applyLocalRetention,
                 logs::deleteDue,
                 logs::checkpointDeletions);
+        every(QuietLogFlush.PERIOD_MS, QuietLogFlush.PERIOD_MS, new QuietLogFlush(logs));
         every(periods.checkpointMs(), periods.checkpointMs(), logs::checkpoint);
         every(periods.initialDelayMs(), periods.retentionCheckMs(), this::applyRetention);
         every(

@@ -13,6 +13,7 @@ import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ final class RepairHistory {
     static final long KEEP_MS = TimeUnit.DAYS.toMillis(7);
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairHistory.class);
-    private static final String FILE = "barnabas-repairs";
+    private static final String FILE = OwnFile.REPAIRS.fileName();
     private static final int MAX_EVENTS = 100;
     private static final int FIELDS = 8;
 

@@ -7,6 +7,7 @@ import java.util.List;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.file.OwnFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ record ScanPosition(long beganMs, long endedMs, TopicPartition log, long offset)
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     private static final Logger LOG = LoggerFactory.getLogger(ScanPosition.class);
-    private static final String FILE = "barnabas-scan";
+    private static final String FILE = OwnFile.SCAN.fileName();
     private static final int FIELDS = 5;
     private static final String NO_LOG = ". -1";
 

@@ -417,6 +417,7 @@ final class ResponseCheck {
                                         ? mayOnCluster(DESCRIBE)
                                         : may(DESCRIBE, TOPIC, each.topicName())))
                 && all(response.health().uncleanElections(), each -> may(DESCRIBE, TOPIC, each.topicName()))
+                && all(response.health().setAside(), log -> may(DESCRIBE, TOPIC, log.topicName()))
                 && all(response.health().stalledLogs(), log -> may(DESCRIBE, TOPIC, log.topicName()))
                 && all(
                         response.offsetTimes(),

@@ -133,7 +133,9 @@ class MostCompleteLogTest {
     @Test
     void norDoesItAfterLostWritesAndASecondPowerCut() {
         commitOverALaterEpoch();
-        Stream.of(1, 3).forEach(node -> script.replica(node).log().directory().noteLostWrites());
+        Stream.of(1, 3)
+                .forEach(
+                        node -> script.replica(node).log().directory().markers().unmarkIntact());
         Stream.of(1, 3).forEach(node -> script.node(node).crash(Crash.KILL));
         start(1, 3);
         assertStaysWithoutLeader();

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.PreviousRelease;
+import io.barnabas.storage.file.OwnFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,15 +28,26 @@ class NewSinceReleaseIT {
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             broker/src/main/resources/io/barnabas/broker/config/configs.tsv;        (?m)^[a-z-]+\\t([^\\t]+)\\t
-            storage/README.md;                                                      `(barnabas-[^`]+)`
             wire-protocol/src/main/java/io/barnabas/protocol/tier/StoreLayout.java; "([a-z-]+/?)"
             """)
-    void newKeysFilesAndObjectsAreDeclared(String file, String name) throws Exception {
+    void newKeysAndObjectsAreDeclared(String file, String name) throws Exception {
         var released = found(name, git("show", Released.newest() + ":" + file));
         assertFalse(released.isEmpty());
         var undeclared = found(name, Files.readString(Build.SOURCES.resolve(file)));
         undeclared.removeAll(released);
         assertDeclared(undeclared);
+    }
+
+    @Test
+    void newFilesAreDeclaredAndDescribed() throws Exception {
+        var name = "`((?:barnabas|damaged)-[^`]+)`";
+        var files = Stream.of(OwnFile.values()).map(OwnFile::fileName).collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(files, found(name, Files.readString(Build.SOURCES.resolve("storage/README.md"))));
+
+        var release = Released.newest() + ":";
+        var released = found(name, git("show", release + "storage/README.md", release + "broker/README.md"));
+        files.removeIf(file -> released.stream().anyMatch(old -> old.matches(file.replace("*", ".+"))));
+        assertDeclared(files);
     }
 
     @Test

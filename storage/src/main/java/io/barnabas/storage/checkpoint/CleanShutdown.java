@@ -2,12 +2,12 @@ package io.barnabas.storage.checkpoint;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 
 /**
  * The marker of a clean shutdown in a log directory: {@code .kafka_cleanshutdown}, JSON with version 0 and the broker's
@@ -17,7 +17,7 @@ public final class CleanShutdown {
     public static final String FILE = ".kafka_cleanshutdown";
 
     /** Follows the marker in a directory with many logs, and is worthless without it. */
-    public static final String SUMMARY_FILE = "barnabas-shutdown-summary";
+    public static final String SUMMARY_FILE = OwnFile.SHUTDOWN_SUMMARY.fileName();
 
     public static final long UNKNOWN_EPOCH = -1;
 
@@ -34,15 +34,9 @@ public final class CleanShutdown {
         disk.replace(logDirectory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The broker's epoch at the shutdown; empty if there is no marker or it states no epoch. */
-    public static OptionalLong brokerEpoch(Disk disk, Path logDirectory) throws IOException {
-        byte[] bytes;
-        try {
-            bytes = disk.readAll(logDirectory.resolve(FILE));
-        } catch (NoSuchFileException e) {
-            return OptionalLong.empty();
-        }
-        var found = EPOCH.matcher(new String(bytes, StandardCharsets.UTF_8));
+    /** The broker's epoch at the shutdown; empty if the marker's text states none. */
+    public static OptionalLong brokerEpoch(String text) {
+        var found = EPOCH.matcher(text);
         try {
             return found.find() ? OptionalLong.of(Long.parseLong(found.group(1))) : OptionalLong.empty();
         } catch (NumberFormatException e) {
@@ -50,9 +44,9 @@ public final class CleanShutdown {
         }
     }
 
-    /** Whether the broker that wrote the marker kept the lists of segments up to date. Precondition: there is a marker. */
-    public static boolean hadLists(Disk disk, Path logDirectory) throws IOException {
-        return new String(disk.readAll(logDirectory.resolve(FILE)), StandardCharsets.UTF_8).contains(LISTS);
+    /** Whether the broker that wrote this marker kept the lists of segments up to date. */
+    public static boolean hadLists(String text) {
+        return text.contains(LISTS);
     }
 
     /**

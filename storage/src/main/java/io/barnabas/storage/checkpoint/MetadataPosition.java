@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 
 /**
  * The newest cluster metadata that the logs of a log directory have followed. The file has three lines: the version of
  * its format, the id of the era and the index.
  */
 public record MetadataPosition(String era, long index) {
-    public static final String FILE = "barnabas-metadata-position";
+    public static final String FILE = OwnFile.METADATA_POSITION.fileName();
 
     private static final Pattern FORMAT = Pattern.compile("0\\s+([\\w-]{1,64})\\s+(\\d{1,18})\\s*");
 

@@ -1,13 +1,14 @@
 package io.barnabas.storage.damage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 import io.barnabas.protocol.record.RecordBatch;
 
 /**
  * Searches a segment without an index for the place at which its batches go on behind damage. A record may contain the
- * bytes of a batch, and a producer chooses them. So a batch that a crash may have torn is never searched.
+ * bytes of a batch, and a producer chooses them. So what is found in a batch that {@link #looksTorn} proves nothing.
  */
 public final class BatchesBehindDamage {
     /** A batch that claims more than this is not torn, but has a changed length. */
@@ -15,10 +16,14 @@ public final class BatchesBehindDamage {
     /** Records that look like headers must not make a start read a file again and again. */
     private static final int MAX_PASSES = 4;
 
+    private static final int LEADER_EPOCH_AT = 12;
     private static final int MAGIC_AT = 16;
     private static final int CRC_AT = 17;
     private static final int CHECKED_FROM = 21;
     private static final int LAST_OFFSET_DELTA_AT = 23;
+    private static final int RECORD_COUNT_AT = 57;
+    private static final int CODEC_BITS = 7;
+    private static final int MAX_VARINT_BYTES = 5;
 
     private final FileWindow file;
     private final long segmentOffset;
@@ -27,54 +32,161 @@ public final class BatchesBehindDamage {
     /** The start of a batch, or the end of the last one. */
     public record Place(int position, long offset) {}
 
+    /** Takes a batch, which is valid only during the call. */
+    public interface BatchSink {
+        void accept(ByteBuffer batch) throws IOException;
+    }
+
+    /** Takes the leader epoch that a header states. */
+    public interface EpochSink {
+        void accept(int epoch, long baseOffset);
+    }
+
     public BatchesBehindDamage(WholeBatches.Reads reads, int fileBytes, long segmentOffset) {
         this.file = new FileWindow(reads, fileBytes);
         this.segmentOffset = segmentOffset;
     }
 
-    /**
-     * Empty if a crash may explain the damage, or if nothing follows it.
-     *
-     * @param writtenEndOffset no crash has touched the records below it
-     */
-    public Optional<Place> after(Place damage, long writtenEndOffset) throws IOException {
-        if (damage.offset >= writtenEndOffset || file.sizeBytes() - damage.position < RecordBatch.HEADER_SIZE_BYTES) {
-            return Optional.empty();
+    /** Whether the file ends within the batch at a position, as after an unfinished write. */
+    public boolean looksTorn(int position) throws IOException {
+        if (!hasHeaderAt(position)) {
+            return true;
         }
-        int position = search(damage, writtenEndOffset);
-        return position < 0
-                ? Optional.empty()
-                : Optional.of(new Place(
-                                position, file.slice(position, Long.BYTES).getLong(0)))
-                        .filter(found -> found.offset <= writtenEndOffset);
+        long statedBytes = RecordBatch.statedSizeBytes(header(position), 0);
+        return position + statedBytes > file.sizeBytes() && statedBytes <= MAX_TORN_BYTES && endOfRecords(position) < 0;
     }
 
-    /** Returns the position of the next intact batch; −1 if there is none. */
-    private int search(Place damage, long writtenEndOffset) throws IOException {
-        var header = file.slice(damage.position, RecordBatch.HEADER_SIZE_BYTES);
-        long statedBytes = RecordBatch.statedSizeBytes(header, 0);
-        long statedEnd = damage.position + statedBytes;
-        if (statedEnd > file.sizeBytes() && statedBytes <= MAX_TORN_BYTES) {
-            return -1;
+    public boolean isIntactAt(int position) throws IOException {
+        return behind(new Place(position, 0)) != null;
+    }
+
+    /**
+     * Returns the next batch of the log; empty if none is found.
+     *
+     * @param reachedOffset the log is known to have had batches up to it
+     */
+    public Optional<Place> after(Place damage, long reachedOffset) throws IOException {
+        int position = search(damage, reachedOffset);
+        return position < 0
+                ? Optional.empty()
+                : Optional.of(new Place(position, header(position).getLong(0)));
+    }
+
+    private int search(Place damage, long reachedOffset) throws IOException {
+        int batchEnd = endOfBatch(damage.position);
+        if (batchEnd >= 0 && behind(new Place(batchEnd, damage.offset + 1)) != null) {
+            return batchEnd;
         }
-        int position = damage.position + RecordBatch.HEADER_SIZE_BYTES;
-        if (position <= statedEnd
-                && statedEnd < file.sizeBytes()
-                && behind(new Place((int) statedEnd, damage.offset + 1)) != null) {
-            return (int) statedEnd;
-        }
-        while (file.sizeBytes() - position >= RecordBatch.HEADER_SIZE_BYTES
-                && checkedBytes <= (long) MAX_PASSES * file.sizeBytes()) {
+        // The first batches that are followed by more damage, or by the rest of a record that contains them.
+        int doubtful = -1;
+        long doubtfulEnd = Long.MAX_VALUE;
+        for (int position = damage.position + RecordBatch.HEADER_SIZE_BYTES; maySearch(position); ) {
             var end = new Place(position, damage.offset + 1);
             for (var next = behind(end); next != null; next = behind(end)) {
                 end = next;
             }
-            if (end.position > position && (end.offset >= writtenEndOffset || goesOnAt(end))) {
-                return position;
+            if (end.position > position) {
+                if (goesOnAt(end)) {
+                    return doubtfulEnd <= header(position).getLong(0) ? doubtful : position;
+                } else if (doubtful < 0) {
+                    doubtful = position;
+                    doubtfulEnd = end.offset;
+                }
             }
             position = end.position + 1;
         }
+        return doubtful >= 0 && header(doubtful).getLong(0) <= reachedOffset ? doubtful : -1;
+    }
+
+    /** Passes on everything from a place on that looks like an intact batch, with ascending offsets. */
+    public void forEachFrom(Place start, BatchSink sink) throws IOException {
+        for (var next = Optional.of(start); next.isPresent(); ) {
+            var at = next.get();
+            for (var end = behind(at); end != null && !isRaised(at, end); end = behind(at)) {
+                sink.accept(file.slice(at.position, end.position - at.position));
+                at = end;
+            }
+            next = after(at, Long.MAX_VALUE);
+        }
+    }
+
+    /** No checksum covers a base offset. One that is too high would hide the batches behind it. */
+    private boolean isRaised(Place batch, Place end) throws IOException {
+        return header(batch.position).getLong(0) > batch.offset
+                && behind(end) == null
+                && behind(new Place(end.position, batch.offset + 1)) != null;
+    }
+
+    /** Passes the damaged batches whose headers still show that they were written whole, and returns their end. */
+    public Place endOfWholeBatches(Place damage, EpochSink epochs) throws IOException {
+        var at = damage;
+        for (int end = endOfBatch(at.position); end >= 0; end = endOfBatch(at.position)) {
+            var header = header(at.position);
+            int records = header.getInt(RECORD_COUNT_AT);
+            boolean hasRightCount = records > 0 && records - 1 == header.getInt(LAST_OFFSET_DELTA_AT);
+            boolean hasRightOffset = header.getLong(0) == at.offset;
+            if (!hasRightCount && !hasRightOffset) {
+                break;
+            }
+            if (hasRightCount && hasRightOffset) {
+                epochs.accept(header.getInt(LEADER_EPOCH_AT), at.offset);
+            }
+            at = new Place(end, at.offset + (hasRightCount ? records : 1));
+        }
+        return at;
+    }
+
+    /** Where a batch ends, of which the length or something else has changed; −1 if that is not in the file. */
+    private int endOfBatch(int position) throws IOException {
+        if (!hasHeaderAt(position)) {
+            return -1;
+        }
+        int ofRecords = endOfRecords(position);
+        long statedBytes = RecordBatch.statedSizeBytes(header(position), 0);
+        boolean fits = RecordBatch.HEADER_SIZE_BYTES <= statedBytes && statedBytes <= file.sizeBytes() - position;
+        return ofRecords < 0 && fits ? position + (int) statedBytes : ofRecords;
+    }
+
+    /**
+     * Where a batch ends by the lengths of its records, which the broker has checked, so that no producer can fake it.
+     * Returns −1 if they are compressed, or do not match the checksum.
+     */
+    private int endOfRecords(int position) throws IOException {
+        var header = header(position);
+        long crc = Integer.toUnsignedLong(header.getInt(CRC_AT));
+        if (header.get(MAGIC_AT) != RecordBatch.MAGIC || (header.getShort(CHECKED_FROM) & CODEC_BITS) != 0) {
+            return -1;
+        }
+        int end = position + RecordBatch.HEADER_SIZE_BYTES;
+        for (int left = header.getInt(RECORD_COUNT_AT); left > 0 && end >= 0; left--) {
+            end = endOfRecord(end);
+        }
+        return end >= 0 && file.checksum(position + CHECKED_FROM, end) == crc ? end : -1;
+    }
+
+    private int endOfRecord(int position) throws IOException {
+        var bytes = file.slice(position, Math.min(MAX_VARINT_BYTES, file.sizeBytes() - position));
+        long zigzag = 0;
+        for (int i = 0; i < bytes.limit(); i++) {
+            zigzag |= (bytes.get(i) & 0x7fL) << (7 * i);
+            if (bytes.get(i) >= 0) {
+                long end = position + i + 1L + (zigzag >> 1);
+                return zigzag > 0 && end <= file.sizeBytes() ? (int) end : -1;
+            }
+        }
         return -1;
+    }
+
+    private boolean maySearch(int position) {
+        return hasHeaderAt(position) && checkedBytes <= (long) MAX_PASSES * file.sizeBytes();
+    }
+
+    private boolean hasHeaderAt(int position) {
+        return file.sizeBytes() - position >= RecordBatch.HEADER_SIZE_BYTES;
+    }
+
+    private ByteBuffer header(int position) throws IOException {
+        return file.slice(position, RecordBatch.HEADER_SIZE_BYTES);
     }
 
     /** Whether the file ends at a place, or has the next offset there. Batches in a record are followed by its rest. */
@@ -101,12 +213,14 @@ public final class BatchesBehindDamage {
                 && place.offset <= baseOffset
                 && baseOffset < nextOffset
                 && nextOffset - 1 - segmentOffset <= Integer.MAX_VALUE
-                && checksum(place.position, (int) sizeBytes) == crc;
+                && hasChecksum(place.position, (int) sizeBytes, crc);
         return isIntact ? new Place(place.position + (int) sizeBytes, nextOffset) : null;
     }
 
-    private long checksum(int position, int sizeBytes) throws IOException {
-        checkedBytes += sizeBytes;
-        return file.checksum(position + CHECKED_FROM, position + sizeBytes);
+    /** Only the bytes behind false headers count against the limit. */
+    private boolean hasChecksum(int position, int sizeBytes, long crc) throws IOException {
+        boolean matches = file.checksum(position + CHECKED_FROM, position + sizeBytes) == crc;
+        checkedBytes += matches ? 0 : sizeBytes;
+        return matches;
     }
 }

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 import io.barnabas.storage.file.Disk;
-import io.barnabas.storage.segment.SegmentNames;
+import io.barnabas.storage.file.OwnFile;
 
 /**
  * A folder that keeps earlier releases from loading a damaged log, whose holes they would skip in silence. They delete
@@ -13,7 +13,7 @@ import io.barnabas.storage.segment.SegmentNames;
  */
 public final class DowngradeBar {
     /** Their error message shows this name. */
-    public static final String NAME = "damaged-log-needs-barnabas-0.6-or-later" + SegmentNames.DELETED;
+    public static final String NAME = OwnFile.DOWNGRADE_BAR.fileName();
 
     private static final String FILE = "README";
     private static final String TEXT = """

@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
@@ -24,13 +25,13 @@ import io.barnabas.storage.segment.SegmentNames;
  */
 public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
     public static final SegmentList EMPTY = new SegmentList(List.of(), LogDamage.NONE);
-    public static final String FILE = "barnabas-segments";
+    public static final String FILE = OwnFile.SEGMENT_LIST.fileName();
 
     /**
      * An empty file, which says that the listed segments have not been changed on purpose. Apache Kafka and earlier
      * releases do not update the list, but they delete each file with this ending when they load a log.
      */
-    public static final String SEAL = FILE + "-seal" + SegmentNames.DELETED;
+    public static final String SEAL = OwnFile.SEAL.fileName();
 
     /** The size of the active segment, which is listed only for its transaction index. */
     public static final long GROWING = -1;
@@ -63,7 +64,7 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
 
     /** An empty file that stands for a rolled segment until that is listed. Its name ends like the {@link #SEAL}. */
     public record RollNote(long baseOffset, long sizeBytes) {
-        private static final String PREFIX = FILE + "-rolled-";
+        private static final String PREFIX = OwnFile.ROLL_NOTE.prefix();
         private static final Pattern NAME =
                 Pattern.compile(PREFIX + "(\\d{1,18})-(\\d{1,18})\\" + SegmentNames.DELETED);
 

@@ -187,7 +187,7 @@ public final class WholeBatches {
         return ++searches > MAX_RANGES
                 ? indexed
                 : new BatchesBehindDamage(reads, indexed, segment.baseOffset())
-                        .after(new BatchesBehindDamage.Place(position, nextOffset), Long.MAX_VALUE)
+                        .after(new BatchesBehindDamage.Place(position, nextOffset), -1)
                         .map(BatchesBehindDamage.Place::position)
                         .orElse(indexed);
     }

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -47,8 +48,10 @@ public final class LogDirectory {
     private final DirectoryEntries entries = new DirectoryEntries(this);
     private final Set<TopicPartition> awaitingFlush = ConcurrentHashMap.newKeySet();
     private final Queue<Runnable> awaitingWriteback = new ConcurrentLinkedQueue<>();
+    private final RunMarkers markers = new RunMarkers(this);
     private final SuspectLogs suspects = new SuspectLogs();
     private final Set<TopicPartition> rewritten = ConcurrentHashMap.newKeySet();
+    private final Set<Path> setAside = new ConcurrentSkipListSet<>();
     private final FlushTimes flushTimes;
     private final DirectReadBlocks directReadBlocks;
     private final Object marker = new Object();
@@ -57,8 +60,6 @@ public final class LogDirectory {
 
     private volatile Uuid id;
     private volatile boolean cordoned;
-    private volatile boolean hadListsAtShutdown;
-    private volatile boolean hasLostNoWrite;
     private volatile boolean hasUnsavedDeletions;
 
     /**
@@ -86,6 +87,11 @@ public final class LogDirectory {
         return awaitingWriteback;
     }
 
+    /** The stray logs that this start or an earlier one has cut off their logs. */
+    public Set<Path> setAside() {
+        return setAside;
+    }
+
     public SuspectLogs suspects() {
         return suspects;
     }
@@ -93,24 +99,6 @@ public final class LogDirectory {
     /** The partitions for which a compaction or a repair writes new segments. Both use the same file names. */
     public Set<TopicPartition> rewritten() {
         return rewritten;
-    }
-
-    /** See {@link CleanShutdown#hadLists}. */
-    public boolean hadListsAtShutdown() {
-        return hadListsAtShutdown;
-    }
-
-    public void hadListsAtShutdown(boolean hadLists) {
-        hadListsAtShutdown = hadLists;
-    }
-
-    /** Whether only the last process has ended, and the operating system has kept all that it wrote. */
-    public boolean hasLostNoWrite() {
-        return hasLostNoWrite;
-    }
-
-    public void hasLostNoWrite(boolean isKnown) {
-        hasLostNoWrite = isKnown;
     }
 
     public DirectReadBlocks directReadBlocks() {
@@ -233,28 +221,14 @@ public final class LogDirectory {
                     exception.getMessage());
             LOG.debug("Log directory {} is offline because of this exception", path, exception);
             // After a failed write, Linux may drop the pages that it had accepted.
-            noteLostWrites();
+            markers.unmarkIntact();
             whenOffline.accept(this);
         }
         return exception;
     }
 
-    /** The file by which the next start can tell that a crash has lost nothing here. */
-    public Path bootMarker() {
-        return path.resolve("barnabas-boot");
-    }
-
-    /** Deletes the {@link #bootMarker}. Call it before a recovery removes the signs of a loss. */
-    public void noteLostWrites() {
-        try {
-            if (disk().exists(bootMarker())) {
-                disk().delete(bootMarker());
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "Cannot delete {}, although records may be lost here. Delete it before the next start",
-                    bootMarker());
-        }
+    public RunMarkers markers() {
+        return markers;
     }
 
     /** Whether an operation failed only because there was no disk space or no file descriptor for it. */

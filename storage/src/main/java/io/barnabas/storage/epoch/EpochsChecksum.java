@@ -8,6 +8,7 @@ import java.util.zip.CRC32C;
 
 import io.barnabas.storage.checkpoint.CheckpointText;
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EpochsChecksum {
     private static final Logger LOG = LoggerFactory.getLogger(EpochsChecksum.class);
-    private static final String PREFIX = "barnabas-epochs-";
+    private static final String PREFIX = OwnFile.EPOCHS_CHECKSUM.prefix();
 
     private final Disk disk;
 

@@ -367,9 +367,4 @@ public final class Journal {
             LOG.debug("{} was not closed cleanly", file.path(), e);
         }
     }
-
-    /** Whether a log directory has journal files. */
-    public static boolean existsIn(LogDirectory directory) throws IOException {
-        return directory.disk().list(directory.path()).stream().anyMatch(name -> name.startsWith(JournalFile.PREFIX));
-    }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 
 /**
  * One file of a journal: a header (magic int64, sequence int64), then entries. The file is used again and again without
@@ -16,7 +17,7 @@ import io.barnabas.storage.file.Disk;
  * the journal's lock.
  */
 final class JournalFile {
-    static final String PREFIX = "barnabas-journal-";
+    static final String PREFIX = OwnFile.JOURNAL.prefix();
     static final long MAGIC = 0x424e_4253_4a52_4e31L;
     static final int HEADER_BYTES = 2 * Long.BYTES;
 

@@ -32,7 +32,10 @@ import io.barnabas.storage.producer.LastRecord;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.LoadedLog;
 import io.barnabas.storage.recovery.LogLoader;
+import io.barnabas.storage.recovery.LogLoader.Recovered;
 import io.barnabas.storage.recovery.LogSummary;
+import io.barnabas.storage.recovery.LogToLoad;
+import io.barnabas.storage.recovery.SavedLog;
 import io.barnabas.storage.retention.Retention;
 import io.barnabas.storage.segment.Segment;
 
@@ -93,46 +96,39 @@ public final class PartitionLog {
      * Loads a log that was found on disk.
      *
      * @param compacted {@code LogStoreConfig.compacted}
-     * @param cleanedOffset the last checkpointed cleaned offset, −1 if there is none
-     * @param summary null, or what a clean shutdown has noted about files that are still the same
      * @param scannedBytes called now and then during a recovery, with the number of bytes read since the last call
      */
-    public static PartitionLog load(
+    public static Recovered<PartitionLog> load(
             LogContext context,
             LogConfig config,
             Predicate<String> compacted,
-            long logStartCheckpoint,
-            long recoveryPoint,
-            long highWatermark,
-            long cleanedOffset,
-            boolean cleanShutdown,
-            LogSummary summary,
+            SavedLog saved,
             long nowMs,
             LongConsumer scannedBytes)
             throws IOException {
-        var loader = new LogLoader(
+        var log = new LogToLoad(
+                context.partition(),
                 context.directory(),
                 context.path(),
+                context.isCopy(),
                 config.indexIntervalBytes(),
-                () -> cleanedOffset != NEVER_CLEANED
+                () -> saved.cleanedOffset() != NEVER_CLEANED
                         || compacted.test(context.partition().topic()),
-                logStartCheckpoint,
-                recoveryPoint,
-                cleanShutdown,
                 nowMs,
                 scannedBytes);
+        var summary = saved.summary();
+        boolean isClean = saved.lastRun().stoppedCleanly();
         var epochs = summary != null
                 ? LeaderEpochs.known(context.disk(), context.path(), summary.epochs())
                 : LeaderEpochs.load(context.disk(), context.path());
-        var loaded = loader.load(epochs, ledger(context), summary, cleanedOffset);
+        var loaded = new LogLoader(log, saved, epochs, ledger(context)).load();
         var idFile = summary != null
                 ? TopicIdFile.known(context.disk(), context.path(), summary.topicId())
-                : TopicIdFile.load(context.disk(), context.path(), cleanShutdown);
-        var state = new LogState(context, idFile, config, loaded, highWatermark, cleanedOffset, cleanShutdown, nowMs);
-        if (state.view.logEndOffset() < Math.max(recoveryPoint, highWatermark)) {
-            context.directory().noteLostWrites();
-        }
-        return new PartitionLog(state);
+                : TopicIdFile.load(context.disk(), context.path(), isClean);
+        var state = new LogState(
+                context, idFile, config, loaded.log(), saved.highWatermark(), saved.cleanedOffset(), isClean, nowMs);
+        state.recoveryCheckpoint.found(saved.recoveryPoint(), saved.flushedOffset());
+        return new Recovered<>(new PartitionLog(state), loaded.loss());
     }
 
     private static ProducerLedger ledger(LogContext context) {
@@ -572,6 +568,11 @@ public final class PartitionLog {
     /** The offset to write to the recovery point checkpoint. Thread-safe. */
     public long recoveryCheckpoint() {
         return state.recoveryCheckpoint.begin(this::view);
+    }
+
+    /** The exact recovery point that belongs to the last {@link #recoveryCheckpoint}. Thread-safe. */
+    public long flushedCheckpoint() {
+        return state.recoveryCheckpoint.begun();
     }
 
     /** Called after the recovery point checkpoint was written with this offset. */

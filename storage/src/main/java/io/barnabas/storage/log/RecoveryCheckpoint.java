@@ -8,25 +8,38 @@ import java.util.function.Supplier;
  */
 final class RecoveryCheckpoint {
     private final Flusher flusher;
-    /** Guarded by this. */
+    /** The flushed offset of the last write that has begun. Guarded by this. */
     private long begun;
+
+    /** The highest flushed offset that the file may have. Guarded by this. */
+    private long highest;
 
     private volatile long written;
 
     RecoveryCheckpoint(Flusher flusher, long recoveryPoint) {
         this.flusher = flusher;
         this.begun = recoveryPoint;
+        this.highest = recoveryPoint;
         this.written = recoveryPoint;
+    }
+
+    /** The start has read these offsets from the file. */
+    synchronized void found(long recoveryPoint, long flushedOffset) {
+        written = Math.min(written, recoveryPoint);
+        highest = Math.max(highest, flushedOffset);
     }
 
     /** Returns the recovery point for a write of the file that begins now. */
     synchronized long begin(Supplier<LogView> log) {
-        begun = flusher.checkpointOffset(log.get());
-        return begun;
+        long offset = flusher.checkpointOffset(log.get());
+        begun = flusher.recoveryPoint();
+        highest = Math.max(highest, begun);
+        return offset;
     }
 
     /** The file on the disk has this recovery point now. */
-    void written(long offset) {
+    synchronized void written(long offset) {
+        highest = begun;
         written = offset;
     }
 
@@ -41,7 +54,7 @@ final class RecoveryCheckpoint {
      */
     synchronized boolean lowerTo(long offset, LogView log) {
         flusher.truncatedTo(offset, log.segment(log.segmentOf(offset)).baseOffset());
-        return offset < Math.max(begun, written);
+        return offset < highest;
     }
 
     /**
@@ -49,14 +62,18 @@ final class RecoveryCheckpoint {
      * this log.
      */
     void takeOver(RecoveryCheckpoint earlier) {
-        long earlierBegun = earlier.begun();
+        long earlierHighest = earlier.highest();
         synchronized (this) {
-            begun = earlierBegun;
+            highest = earlierHighest;
         }
         written = earlier.written;
     }
 
-    private synchronized long begun() {
+    private synchronized long highest() {
+        return highest;
+    }
+
+    synchronized long begun() {
         return begun;
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * start that producers may repeat. A compacted log has this file only while it is being downloaded.
  */
 public record TieredFile(Disk disk, Path directory) {
-    public static final String NAME = "barnabas-tiered";
+    public static final String NAME = OwnFile.TIERED.fileName();
 
     private static final Logger LOG = LoggerFactory.getLogger(TieredFile.class);
 

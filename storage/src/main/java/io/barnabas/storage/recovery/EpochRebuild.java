@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.segment.BatchHeaders;
 import io.barnabas.storage.segment.Segment;
@@ -32,6 +33,11 @@ final class EpochRebuild {
             int next = i + 1 < segments.size() ? firstEpoch(segments.get(i + 1)) : UNKNOWN;
             if (!read(found, segments.get(i), next, endOffset)) {
                 damaged.add(i);
+                readBehindDamage(
+                        found,
+                        segments.get(i),
+                        endOffset,
+                        i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE);
             }
         }
         return damaged;
@@ -58,6 +64,23 @@ final class EpochRebuild {
                 position = headers.endPosition();
             }
             return position == segment.sizeBytes();
+        }
+    }
+
+    /** Otherwise a check would take the intact batches of a later epoch for damaged ones. */
+    private static void readBehindDamage(BatchEpochs epochs, Segment segment, long endOffset, long nextBase)
+            throws IOException {
+        var channel = segment.log().acquire();
+        try {
+            var extent = new WholeBatches.Extent(segment, segment.sizeBytes(), nextBase);
+            var batches = new WholeBatches(extent, channel::read, channel.size(), WholeBatches.EpochRule.ANY);
+            while (batches.next() && batches.baseOffset() < endOffset) {
+                if (!batches.damage().isEmpty()) {
+                    epochs.add(batches.batch().partitionLeaderEpoch(), batches.baseOffset());
+                }
+            }
+        } finally {
+            segment.log().release();
         }
     }
 

@@ -7,11 +7,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.checkpoint.DamagedFileException;
+import io.barnabas.storage.checkpoint.PartitionMetadataFile;
+import io.barnabas.storage.damage.BatchesBehindDamage.Place;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.DowngradeBar;
 import io.barnabas.storage.damage.LogDamage;
@@ -19,7 +22,9 @@ import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.damage.SegmentList.ListedSegment;
 import io.barnabas.storage.damage.SegmentList.RollNote;
 import io.barnabas.storage.damage.WholeBatches;
+import io.barnabas.storage.dir.LastRun;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
@@ -45,18 +50,22 @@ final class ExpectedSegments {
     private boolean isUpToDate;
 
     private final boolean isSealed;
-    private final boolean cleanShutdown;
+    private final LogToLoad log;
+    private final Set<String> names;
+    private final LastRun lastRun;
 
-    ExpectedSegments(LogDirectory logDirectory, Path directory, Set<String> names, boolean cleanShutdown)
-            throws IOException {
-        this.logDirectory = logDirectory;
-        this.directory = directory;
-        this.cleanShutdown = cleanShutdown;
+    /** The names are those of the log's files, and are kept up to date. */
+    ExpectedSegments(LogToLoad log, Set<String> names, LastRun lastRun) throws IOException {
+        this.log = log;
+        this.logDirectory = log.directory();
+        this.directory = log.path();
+        this.names = names;
+        this.lastRun = lastRun;
         boolean exists = names.contains(SegmentList.FILE);
         boolean hasSeal = names.contains(SegmentList.SEAL);
         var stored = exists ? read() : SegmentList.EMPTY;
         // On a full disk, operators delete all files that end like the seal.
-        isSealed = hasSeal || (cleanShutdown && logDirectory.hadListsAtShutdown());
+        isSealed = hasSeal || lastRun.keptLists();
         list = isSealed ? stored : stored.withoutSegments();
         isUpToDate = (exists ? hasSeal && !stored.equals(SegmentList.EMPTY) : !hasSeal)
                 && names.contains(DowngradeBar.NAME) != stored.damage().isEmpty();
@@ -80,7 +89,7 @@ final class ExpectedSegments {
      * Creates an empty segment for each missing one, so that the log keeps its start and its later segments. A log that
      * has lost its last segments is only shorter, and its leader sends them again.
      */
-    void standInForMissing(Set<String> names, long logStartOffset) throws IOException {
+    void standInForMissing(long logStartOffset) throws IOException {
         var expected = new TreeSet<>(closed.keySet());
         expected.addAll(rolled.keySet());
         list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
@@ -96,7 +105,7 @@ final class ExpectedSegments {
                     && present.higher(base) != null
                     && all.higher(base) > logStartOffset
                     && !isMergedAway(base, present.lower(base))) {
-                standIn(base, names);
+                standIn(base);
             }
         }
     }
@@ -118,7 +127,7 @@ final class ExpectedSegments {
         return !isSealed && list.damage().hidesRecords();
     }
 
-    private void standIn(long base, Set<String> names) throws IOException {
+    private void standIn(long base) throws IOException {
         logDirectory.beginWriting();
         var disk = logDirectory.disk();
         var aborts = SegmentNames.name(base, SegmentNames.TXN_INDEX);
@@ -133,19 +142,37 @@ final class ExpectedSegments {
 
     /** Whether a segment was complete on stable storage, so that a crash does not explain any flaw in it. */
     boolean wasComplete(long base) {
-        return closed.containsKey(base)
-                || missing.contains(base)
-                || !list.damage().inSegment(base).isEmpty();
+        return closed.containsKey(base) || !list.damage().inSegment(base).isEmpty();
     }
 
-    /** Whether a segment that is not listed was rolled, and the operating system has kept what was written to it. */
-    boolean wasWritten(long base) {
-        return logDirectory.hasLostNoWrite() && rolled.containsKey(base);
+    boolean isMissing(long base) {
+        return missing.contains(base);
     }
 
-    /** Whether a later segment must have followed this one. */
-    boolean wasRolled(long base) {
-        return closed.containsKey(base) || rolled.containsKey(base);
+    boolean isKnownDamage(long offset) {
+        return list.damage().firstBetween(offset, offset + 1).isPresent();
+    }
+
+    /**
+     * Whether records are missing behind the last batch of a closed segment that was not flushed. After a power loss, only a gap shows
+     * that. Compaction leaves gaps too, so a compacted log forces each segment at its roll.
+     */
+    boolean endsEarly(long base, Place end, long nextBase) {
+        return end.offset() < nextBase
+                && (hasCertainNote(base)
+                        ? end.position() < rolled.get(base)
+                        : !log.compacted().getAsBoolean());
+    }
+
+    private boolean hasCertainNote(long base) {
+        return lastRun.ending() == RunEnding.PROCESS_ENDED && rolled.containsKey(base);
+    }
+
+    /** Whether a further segment must have followed those with these base offsets. */
+    boolean lacksSegmentAfter(NavigableSet<Long> bases) {
+        return bases.isEmpty()
+                ? names.contains(PartitionMetadataFile.FILE)
+                : closed.containsKey(bases.last()) || rolled.containsKey(bases.last());
     }
 
     /** False if the transaction index of a segment is not the listed one. Precondition: it was found to be sane. */
@@ -159,7 +186,8 @@ final class ExpectedSegments {
         var last = list.segments().isEmpty()
                 ? null
                 : list.segments().get(list.segments().size() - 1);
-        return closed.getOrDefault(base, cleanShutdown && last != null && last.baseOffset() == base ? last : null);
+        return closed.getOrDefault(
+                base, lastRun.stoppedCleanly() && last != null && last.baseOffset() == base ? last : null);
     }
 
     /**
@@ -168,12 +196,14 @@ final class ExpectedSegments {
      * @param isReindexed whether its indexes were rebuilt
      * @param hasBadBytes whether that has stopped before the end of the file
      */
-    void check(Segment segment, long nextBase, boolean isReindexed, boolean hasBadBytes, Set<String> names)
-            throws IOException {
+    void check(Segment segment, long nextBase, boolean isReindexed, boolean hasBadBytes) throws IOException {
         long base = segment.baseOffset();
         var listed = closed.get(base);
         long sizeBytes = Math.max(
-                segment.sizeBytes(), listed != null ? listed.sizeBytes() : wasWritten(base) ? rolled.get(base) : 0);
+                segment.sizeBytes(),
+                listed != null
+                        ? listed.sizeBytes()
+                        : hasCertainNote(base) || wasComplete(base) ? rolled.getOrDefault(base, 0L) : 0);
         if (missing.contains(base) && (listed == null || sizeBytes > 0)) {
             found.add(new DamagedRange(base, base, nextBase, DamagedRange.NO_POSITION, DamageCause.MISSING_FILE));
         } else if (hasBadBytes || sizeBytes > segment.sizeBytes()) {
@@ -192,6 +222,18 @@ final class ExpectedSegments {
     /** Notes damage that the start has found in another way. */
     void add(List<DamagedRange> ranges) {
         found.addAll(ranges);
+    }
+
+    /** Adds what was found to the file, if there is space. Otherwise the scan finds it again. */
+    void saveDamage() throws IOException {
+        isUpToDate = false;
+        try {
+            new SegmentList(list.segments(), list.damage().with(found)).write(log.disk(), directory);
+        } catch (IOException e) {
+            if (!logDirectory.isFullOrOutOfDescriptors(e)) {
+                throw e;
+            }
+        }
     }
 
     private static List<DamagedRange> damageOf(WholeBatches.Extent extent) throws IOException {

@@ -2,30 +2,30 @@ package io.barnabas.storage.recovery;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.Optional;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.damage.BatchesBehindDamage;
 import io.barnabas.storage.damage.BatchesBehindDamage.Place;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.epoch.LeaderEpochs;
-import io.barnabas.storage.file.LeasedFile;
-import io.barnabas.storage.file.OpenFiles;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.producer.TransactionIndex;
+import io.barnabas.storage.recovery.RecoveryTable.SegmentFinding;
 import io.barnabas.storage.segment.BatchHeaders;
 import io.barnabas.storage.segment.BatchScan;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
 /**
- * Recovers one segment after an unclean shutdown: keeps the batches up to the first bad one that the crash may explain,
- * cuts off the rest, and rebuilds the indexes and the leader epochs. Runs on the thread that loads the log.
+ * Reads one segment from flaw to flaw, and rebuilds its indexes and the leader epochs. The caller decides about each flaw.
+ * Runs on the thread that loads the log.
  */
-final class SegmentRecovery {
+final class SegmentRecovery implements AutoCloseable {
     private static final int REPORTED_BYTES = 1 << 20;
 
     private static final int READ_BYTES = 1 << 20;
@@ -36,101 +36,136 @@ final class SegmentRecovery {
     private static final ThreadLocal<ByteBuffer> READ =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(READ_BYTES));
 
-    private final OpenFiles files;
-    private final Path directory;
-    private final int indexIntervalBytes;
+    private final LogToLoad log;
+    private final long nextBase;
+    private final long flushedOffset;
     private final BatchEpochs epochs;
-    private final long writtenEndOffset;
-    private final LongConsumer scannedBytes;
+    private final List<AbortedTransaction> knownAborts;
+    private final Segment segment;
+    private final FileChannel channel;
+    private final List<DamagedRange> holes = new ArrayList<>(0);
+    private int sizeBytes;
+    private Place end;
 
-    /**
-     * A recovered segment.
-     *
-     * @param cutBytes number of bytes from the first bad one on
-     * @param nextOffset offset after its last batch
-     * @param lastCutOffset last offset of the records that were cut off; −1 if it is unknown
-     * @param holes the damage behind which it goes on
-     */
-    record Recovered(Segment segment, long cutBytes, long nextOffset, long lastCutOffset, List<DamagedRange> holes) {
-        boolean hasBadBytes() {
-            return cutBytes > 0 || !holes.isEmpty();
-        }
-    }
+    /** Where the log goes on behind the current flaw; empty if the file just ends. */
+    private Optional<Place> behindFlaw = Optional.empty();
 
-    /**
-     * @param writtenEndOffset no crash has touched the records below it
-     * @param scannedBytes called now and then with the number of bytes read since the last call
-     */
-    SegmentRecovery(
-            OpenFiles files,
-            Path directory,
-            int indexIntervalBytes,
-            LeaderEpochs epochs,
-            long writtenEndOffset,
-            LongConsumer scannedBytes) {
-        this.writtenEndOffset = writtenEndOffset;
-        this.files = files;
-        this.directory = directory;
-        this.indexIntervalBytes = indexIntervalBytes;
+    /** Null until it is needed. */
+    private BatchesBehindDamage search;
+
+    /** @param nextBase {@link Long#MAX_VALUE} for the last segment */
+    SegmentRecovery(LogToLoad log, long baseOffset, long nextBase, long flushedOffset, LeaderEpochs epochs)
+            throws IOException {
+        this.log = log;
+        this.nextBase = nextBase;
+        this.flushedOffset = flushedOffset;
         this.epochs = new BatchEpochs(epochs);
-        this.scannedBytes = scannedBytes;
-    }
-
-    /** @param mayCut false if no crash explains bad bytes. They then stay, because whole batches may follow them */
-    Recovered recover(long baseOffset, boolean mayCut, long nowMs) throws IOException {
-        var knownAborts = writtenEndOffset == Long.MAX_VALUE ? readAborts(baseOffset) : List.<AbortedTransaction>of();
+        knownAborts = readAborts(baseOffset);
         for (var suffix : new String[] {SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.TXN_INDEX}) {
-            files.disk().delete(directory.resolve(SegmentNames.name(baseOffset, suffix)));
+            log.disk().delete(log.file(baseOffset, suffix));
         }
-        var segment = Segment.create(files, directory, baseOffset, nowMs);
-        var channel = segment.log().acquire();
-        try {
-            long fileSize = channel.size();
-            int sizeBytes = (int) Math.min(fileSize, Integer.MAX_VALUE);
-            var holes = new ArrayList<DamagedRange>(0);
-            var end = read(segment, new Place(0, baseOffset), sizeBytes);
-            var search =
-                    end.position() < fileSize ? new BatchesBehindDamage(channel::read, sizeBytes, baseOffset) : null;
-            while (end.position() < fileSize) {
-                OldFormat.refuse(channel, segment.log().path(), end.position(), fileSize);
-                var next = search.after(end, writtenEndOffset);
-                if (next.isEmpty()) {
-                    break;
-                }
-                holes.add(new DamagedRange(
-                        baseOffset, end.offset(), next.get().offset(), end.position(), DamageCause.CHANGED_BYTES));
-                scannedBytes.accept(next.get().position() - end.position());
-                end = read(segment, next.get(), sizeBytes);
-            }
-            for (var aborted : knownAborts) {
-                // If its marker is given up, nothing else tells that the transaction was aborted.
-                if (!holes.isEmpty()
-                        && aborted.lastOffset() < holes.get(holes.size() - 1).endOffset()) {
-                    segment.transactionIndex().append(aborted);
-                }
-            }
-            long lastCut = -1;
-            long cut = fileSize - end.position();
-            scannedBytes.accept(cut);
-            if (cut > 0 && mayCut) {
-                lastCut = lastOffset(segment.log(), end.position(), fileSize, end.offset());
-                channel.truncate(end.position());
-                // The removed bytes may contain whole batches. After a crash they must not reappear behind new ones.
-                channel.force(true);
-            }
-            segment.recovered(mayCut ? end.position() : sizeBytes);
-            return new Recovered(segment, cut, end.offset(), lastCut, holes);
-        } finally {
-            segment.log().release();
-        }
+        segment = Segment.create(log.directory().files(), log.path(), baseOffset, log.nowMs());
+        sizeBytes = (int) Math.min(log.disk().sizeBytes(segment.log().path()), Integer.MAX_VALUE);
+        end = new Place(0, baseOffset);
+        channel = segment.log().acquire();
     }
 
-    /** The entries of a transaction index that no crash has touched; none if it is damaged. */
+    Segment segment() {
+        return segment;
+    }
+
+    /** How far the segment was read. */
+    Place end() {
+        return end;
+    }
+
+    List<DamagedRange> holes() {
+        return holes;
+    }
+
+    boolean endsWithHole() {
+        return !holes.isEmpty() && holes.get(holes.size() - 1).endOffset() == end.offset();
+    }
+
+    /** Reads up to the next flaw, or to the end of the file. */
+    SegmentFinding readToFlaw() throws IOException {
+        end = read(end);
+        behindFlaw = Optional.empty();
+        if (end.position() == sizeBytes) {
+            return SegmentFinding.NO_FLAW;
+        }
+        OldFormat.refuse(channel, segment.log().path(), end.position(), sizeBytes);
+        boolean isFlushed = end.offset() < flushedOffset;
+        boolean looksTorn = search().looksTorn(end.position());
+        if (!looksTorn || isFlushed || nextBase != Long.MAX_VALUE) {
+            behindFlaw = search().after(end, flushedOffset).filter(next -> next.offset() < nextBase);
+        }
+        if (behindFlaw.isEmpty() && !looksTorn) {
+            var whole = search().endOfWholeBatches(end, epochs::add);
+            var last = nextBase != Long.MAX_VALUE
+                    ? new Place(sizeBytes, nextBase)
+                    : whole.offset() < flushedOffset ? new Place(sizeBytes, flushedOffset) : whole;
+            behindFlaw = Optional.of(last).filter(next -> next.offset() > end.offset());
+        }
+        return behindFlaw.isPresent() ? SegmentFinding.BAD_BYTES : SegmentFinding.SHORT;
+    }
+
+    private BatchesBehindDamage search() {
+        if (search == null) {
+            search = new BatchesBehindDamage(channel::read, sizeBytes, segment.baseOffset());
+        }
+        return search;
+    }
+
+    /** Notes the flaw as damage, and returns whether anything follows it in this segment. */
+    boolean passFlaw() {
+        var next = behindFlaw.orElse(new Place(sizeBytes, nextBase == Long.MAX_VALUE ? end.offset() + 1 : nextBase));
+        long base = segment.baseOffset();
+        var cause = behindFlaw.isPresent() ? DamageCause.CHANGED_BYTES : DamageCause.CUT_SHORT;
+        holes.add(
+                next.offset() > end.offset()
+                        ? new DamagedRange(base, end.offset(), next.offset(), end.position(), cause)
+                        : DamagedRange.ofFiles(base, DamageCause.CHANGED_BYTES));
+        log.scannedBytes().accept(next.position() - end.position());
+        end = next;
+        return end.position() < sizeBytes;
+    }
+
+    /** Ends the file at the flaw, and returns how many bytes it has lost. */
+    long truncate() throws IOException {
+        long bytes = channel.size() - end.position();
+        log.scannedBytes().accept(bytes);
+        channel.truncate(end.position());
+        // The removed bytes may contain whole batches. After a crash they must not reappear behind new ones.
+        channel.force(true);
+        sizeBytes = end.position();
+        return bytes;
+    }
+
+    Segment finish() throws IOException {
+        long damagedEnd =
+                holes.stream().mapToLong(DamagedRange::endOffset).max().orElse(-1);
+        for (var aborted : knownAborts) {
+            // If its marker is given up, nothing else tells that the transaction was aborted.
+            if (aborted.firstOffset() < aborted.lastOffset() && aborted.lastOffset() < damagedEnd) {
+                segment.transactionIndex().append(aborted);
+            }
+        }
+        segment.recovered(sizeBytes);
+        return segment;
+    }
+
+    @Override
+    public void close() {
+        segment.log().release();
+    }
+
+    /** The entries that the transaction index has kept; none if it is damaged. */
     private List<AbortedTransaction> readAborts(long baseOffset) throws IOException {
-        var file = files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.TXN_INDEX)));
+        var file = log.directory().files().file(log.file(baseOffset, SegmentNames.TXN_INDEX));
         try {
             var index = new TransactionIndex(
-                    file, baseOffset, file.exists() ? files.disk().sizeBytes(file.path()) : 0);
+                    file, baseOffset, file.exists() ? log.disk().sizeBytes(file.path()) : 0);
             return index.isSane(Long.MAX_VALUE) ? index.all() : List.of();
         } catch (IOException e) {
             // It is rebuilt in any case, and a failing disk shows at the next step.
@@ -141,11 +176,11 @@ final class SegmentRecovery {
     }
 
     /** Notes the batches from a place up to the first bad one, and returns where that begins. */
-    private Place read(Segment segment, Place start, int sizeBytes) throws IOException {
-        var scan = new BatchScan(segment.log().channel(), start.position(), sizeBytes, READ.get());
+    private Place read(Place start) throws IOException {
+        var scan = new BatchScan(channel, start.position(), sizeBytes, READ.get());
         long expected = start.offset();
         int reported = start.position();
-        while (scan.next() && follows(scan, expected, segment.baseOffset())) {
+        while (scan.nextHeader() && load(scan) && follows(scan, expected, segment.baseOffset())) {
             var batch = scan.batch();
             // Only an index entry leads to a batch behind damage.
             boolean isBehindDamage = start.position() > 0 && scan.position() == start.position();
@@ -154,39 +189,40 @@ final class SegmentRecovery {
                     batch.sizeBytes(),
                     batch.lastOffset(),
                     batch.maxTimestamp(),
-                    isBehindDamage ? -1 : indexIntervalBytes);
+                    isBehindDamage ? -1 : log.indexIntervalBytes());
             epochs.add(batch.partitionLeaderEpoch(), batch.baseOffset());
             expected = batch.nextOffset();
             if (scan.position() - reported >= REPORTED_BYTES) {
-                scannedBytes.accept(scan.position() - reported);
+                log.scannedBytes().accept(scan.position() - reported);
                 reported = scan.position();
             }
         }
-        scannedBytes.accept(scan.position() - reported);
+        log.scannedBytes().accept(scan.position() - reported);
         return new Place(scan.position(), expected);
     }
 
-    /** The last offset in a segment that will be deleted; −1 if it is unknown. */
-    long lastOffset(long baseOffset) throws IOException {
-        var file = files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.LOG)));
-        var channel = file.acquire();
-        try {
-            return lastOffset(file, 0, channel.size(), baseOffset);
-        } finally {
-            file.release();
-            file.discard();
+    /** A changed length must not make the start allocate a large buffer. */
+    private boolean load(BatchScan scan) throws IOException {
+        if (scan.sizeBytes() > READ_BYTES && !search().isIntactAt(scan.position())) {
+            return false;
         }
+        scan.load();
+        return true;
     }
 
-    /** Reads only the batch headers, so damaged records do not matter. */
-    private static long lastOffset(LeasedFile file, int position, long fileSize, long expected) throws IOException {
-        try (var headers = new BatchHeaders(file, position, (int) Math.min(fileSize, Integer.MAX_VALUE))) {
+    /** The last offset from a position on; −1 if it is unknown. Reads only headers, so damaged records do not matter. */
+    static long lastOffset(LogToLoad log, Path path, int position, long expected) throws IOException {
+        var file = log.directory().files().file(path);
+        try (var headers =
+                new BatchHeaders(file, position, (int) Math.min(log.disk().sizeBytes(path), Integer.MAX_VALUE))) {
             long last = -1;
             while (headers.next() && headers.baseOffset() >= expected && headers.lastOffset() >= headers.baseOffset()) {
                 last = headers.lastOffset();
                 expected = last + 1;
             }
             return last;
+        } finally {
+            file.discard();
         }
     }
 

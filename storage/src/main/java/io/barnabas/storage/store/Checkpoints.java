@@ -39,6 +39,12 @@ public final class Checkpoints {
      */
     private static final TopicPartition CHECKSUM = new TopicPartition("barnabas:checksum", 0);
 
+    /**
+     * Follows the topic in the entry that has the exact offset below which records are flushed. The recovery point itself may
+     * be lower, because it also vouches for indexes. Apache Kafka and earlier releases ignore such entries, and drop them.
+     */
+    private static final String FLUSHED = ":flushed";
+
     private final LogDirectory directory;
     /** Partitions that may have an entry in one of the files. */
     private final Set<TopicPartition> named = new HashSet<>();
@@ -49,6 +55,16 @@ public final class Checkpoints {
 
     public Map<TopicPartition, Long> recoveryPoints() {
         return read(RECOVERY_POINTS);
+    }
+
+    /** The offset below which a log was flushed, by the result of {@link #recoveryPoints}. */
+    static long flushedOffset(Map<TopicPartition, Long> recoveryPoints, TopicPartition partition) {
+        return Math.max(
+                recoveryPoints.getOrDefault(flushedEntry(partition), 0L), recoveryPoints.getOrDefault(partition, 0L));
+    }
+
+    private static TopicPartition flushedEntry(TopicPartition partition) {
+        return new TopicPartition(partition.topic() + FLUSHED, partition.partition());
     }
 
     Map<TopicPartition, Long> logStarts() {
@@ -108,21 +124,25 @@ public final class Checkpoints {
         for (var log : logs) {
             long logStart = log.logStartCheckpoint();
             var view = log.view();
-            recoveryPoints.put(log.partition(), log.recoveryCheckpoint());
+            long recoveryPoint = log.recoveryCheckpoint();
+            recoveryPoints.put(log.partition(), recoveryPoint);
+            if (log.flushedCheckpoint() > recoveryPoint) {
+                recoveryPoints.put(flushedEntry(log.partition()), log.flushedCheckpoint());
+            }
             highWatermarks.put(log.partition(), view.highWatermark());
             writtenStarts.put(log, logStart);
             if (logStart > view.segment(0).baseOffset()) {
                 logStarts.put(log.partition(), logStart);
             }
         }
-        named.addAll(recoveryPoints.keySet());
+        named.addAll(highWatermarks.keySet());
         write(RECOVERY_POINTS, recoveryPoints);
         logs.forEach(log -> log.recoveryCheckpointWritten(recoveryPoints.get(log.partition())));
         write(LOG_STARTS, logStarts);
         writtenStarts.forEach(PartitionLog::logStartCheckpointWritten);
         write(HIGH_WATERMARKS, highWatermarks);
         writeCleaned(logs);
-        named.retainAll(recoveryPoints.keySet());
+        named.retainAll(highWatermarks.keySet());
     }
 
     /** Writes only the cleaner checkpoint. The file is not created before the first compaction. */

@@ -1,27 +1,28 @@
 package io.barnabas.storage.store;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.dir.DeferredDeletes;
+import io.barnabas.storage.dir.LastRun;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.StorageException;
-import io.barnabas.storage.journal.Journal;
 import io.barnabas.storage.log.LogContext;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.recovery.Loss;
+import io.barnabas.storage.recovery.SavedLog;
 import io.barnabas.storage.recovery.ShutdownSummary;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -47,9 +48,7 @@ final class DirectoryLoad {
     private final Collection<PartitionLog> logs = new ConcurrentLinkedQueue<>();
     private final Collection<PartitionLog> copies = new ConcurrentLinkedQueue<>();
     private Map<TopicPartition, Long> recoveryPoints = Map.of();
-    private boolean clean;
-    private volatile boolean isShortened;
-    private long brokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
+    private final Map<PartitionLog, Loss> losses = new ConcurrentHashMap<>();
 
     /** Returns the location of a log and what the log needs from the store. */
     interface Homes {
@@ -82,22 +81,21 @@ final class DirectoryLoad {
 
     /** Whether the directory had been shut down cleanly. */
     boolean isClean() {
-        return clean;
+        return directory.isOnline() && lastRun().stoppedCleanly();
     }
 
-    /** The epoch of the broker that shut the directory down cleanly; −1 if it was not, or if the marker does not say. */
-    long brokerEpoch() {
-        return brokerEpoch;
+    LastRun lastRun() {
+        return directory.markers().lastRun();
     }
 
-    /** The checkpointed recovery points, including those of partitions that are not in this directory. */
-    Map<TopicPartition, Long> recoveryPoints() {
-        return recoveryPoints;
+    /** The offset below which the checkpoint calls a log flushed, also one that is not in this directory. */
+    long flushedOffset(TopicPartition partition) {
+        return Checkpoints.flushedOffset(recoveryPoints, partition);
     }
 
-    /** Whether a log has lost records since a clean shutdown. The controller must then not count on it to be complete. */
-    boolean isShortened() {
-        return isShortened;
+    /** The logs that may have lost records. The controller must not count on them to be complete. */
+    Map<PartitionLog, Loss> losses() {
+        return losses;
     }
 
     /** The logs that could be loaded, in no particular order. */
@@ -110,29 +108,6 @@ final class DirectoryLoad {
         return copies;
     }
 
-    /** Returns the epoch of the broker. */
-    private long readMarker() {
-        try {
-            var disk = directory.disk();
-            directory.hadListsAtShutdown(disk.exists(directory.path().resolve(CleanShutdown.FILE))
-                    && CleanShutdown.hadLists(disk, directory.path()));
-            return CleanShutdown.brokerEpoch(disk, directory.path()).orElse(CleanShutdown.UNKNOWN_EPOCH);
-        } catch (IOException e) {
-            LOG.debug("The clean shutdown marker of {} cannot be read", directory, e);
-            return CleanShutdown.UNKNOWN_EPOCH;
-        }
-    }
-
-    private boolean hasKeptPageCache() {
-        try {
-            var marked = new String(directory.disk().readAll(directory.bootMarker()), StandardCharsets.UTF_8);
-            return config.pageCacheId().apply(directory.path()).equals(Optional.of(marked.strip()));
-        } catch (IOException e) {
-            LOG.debug("The boot marker of {} cannot be read", directory, e);
-            return false;
-        }
-    }
-
     void run() {
         try {
             var found = found();
@@ -140,10 +115,10 @@ final class DirectoryLoad {
                     .filter(each -> !each.isCopy())
                     .map(Found::partition)
                     .toList();
-            brokerEpoch = readMarker();
-            boolean marked = directory.disk().exists(directory.path().resolve(CleanShutdown.FILE));
-            // A journal gives back what a recovery cuts off, but cannot fill a hole.
-            directory.hasLostNoWrite(!marked && !found.isEmpty() && hasKeptPageCache() && !Journal.existsIn(directory));
+            boolean marked = directory
+                    .markers()
+                    .read(config.pageCacheId().apply(directory.path()))
+                    .stoppedCleanly();
             if (!found.isEmpty()) {
                 LOG.atLevel(marked ? Level.DEBUG : Level.INFO)
                         .log(
@@ -155,7 +130,6 @@ final class DirectoryLoad {
             }
             var saved = new Saved(
                     checkpoints,
-                    marked,
                     marked ? ShutdownSummary.read(directory.disk(), directory.path(), found.size()) : Optional.empty());
             recoveryPoints = saved.recoveryPoints;
             directory.partitions().addAndGet(found.size());
@@ -169,7 +143,6 @@ final class DirectoryLoad {
                     }
                 });
             }
-            clean = marked;
         } catch (IOException e) {
             directory.fail("Cannot load its logs", e);
         }
@@ -181,18 +154,16 @@ final class DirectoryLoad {
         copies.forEach(PartitionLog::abandon);
     }
 
-    /** The contents of the directory's checkpoints and its clean shutdown marker. */
+    /** The contents of the directory's checkpoints and its summary. */
     private static final class Saved {
-        private final boolean clean;
         private final Optional<ShutdownSummary> summary;
         private final Map<TopicPartition, Long> recoveryPoints;
         private final Map<TopicPartition, Long> logStarts;
         private final Map<TopicPartition, Long> highWatermarks;
         private final Map<TopicPartition, Long> cleaned;
 
-        Saved(Checkpoints checkpoints, boolean clean, Optional<ShutdownSummary> summary) {
+        Saved(Checkpoints checkpoints, Optional<ShutdownSummary> summary) {
             this.summary = summary;
-            this.clean = clean;
             recoveryPoints = checkpoints.recoveryPoints();
             logStarts = checkpoints.logStarts();
             highWatermarks = checkpoints.highWatermarks();
@@ -284,33 +255,25 @@ final class DirectoryLoad {
 
     private PartitionLog open(Found found, Saved saved, LongConsumer scannedBytes) throws IOException {
         var partition = found.partition();
-        long highWatermark = saved.highWatermarks.getOrDefault(partition, 0L);
-        // The checkpointed recovery point stops at the active segment, but a clean shutdown has flushed that too.
-        long durableEnd = Math.max(saved.recoveryPoints.getOrDefault(partition, 0L), saved.clean ? highWatermark : 0);
-        var log = PartitionLog.load(
+        var recovered = PartitionLog.load(
                 homes.of(partition, directory, found.path()),
                 config.topicConfig().apply(partition.topic()),
                 // The configs of a restored topic do not say whether its log was compacted before.
                 config.compacted()
                         .or(topic -> directory.disk().exists(found.path().resolve(StrayLogs.CLAIM_FILE))),
-                saved.logStarts.getOrDefault(partition, 0L),
-                durableEnd,
-                highWatermark,
-                saved.cleaned.getOrDefault(partition, PartitionLog.NEVER_CLEANED),
-                saved.clean,
-                saved.summary
-                        .flatMap(summary -> summary.take(partition, found.path()))
-                        .orElse(null),
+                new SavedLog(
+                        lastRun(),
+                        saved.logStarts.getOrDefault(partition, 0L),
+                        saved.recoveryPoints.getOrDefault(partition, 0L),
+                        flushedOffset(partition),
+                        saved.highWatermarks.getOrDefault(partition, 0L),
+                        saved.cleaned.getOrDefault(partition, PartitionLog.NEVER_CLEANED),
+                        saved.summary
+                                .flatMap(summary -> summary.take(partition, found.path()))
+                                .orElse(null)),
                 clock.nowMs(),
                 scannedBytes);
-        if (saved.clean && !found.isCopy() && log.view().logEndOffset() < durableEnd) {
-            LOG.warn(
-                    "The log of {} ends at offset {}, but it reached offset {} at the shutdown",
-                    partition,
-                    log.view().logEndOffset(),
-                    durableEnd);
-            isShortened = true;
-        }
-        return log;
+        recovered.loss().ifPresent(loss -> losses.put(recovered.log(), loss));
+        return recovered.log();
     }
 }

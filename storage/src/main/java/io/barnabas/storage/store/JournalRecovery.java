@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import io.barnabas.protocol.TopicIdPartition;
@@ -17,6 +20,8 @@ import io.barnabas.storage.journal.JournalReplay;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.recovery.Loss;
+import io.barnabas.storage.recovery.SetAsideLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +44,26 @@ final class JournalRecovery {
     /** Partitions whose log is in another directory. */
     private final Set<TopicIdPartition> elsewhere = new HashSet<>();
 
-    private final Set<PartitionLog> named = new HashSet<>();
+    private final Set<PartitionLog> named = new LinkedHashSet<>();
+    private final Map<PartitionLog, Loss> losses;
+
+    /** Whether the journal may have batches that their logs still lack. */
+    private boolean hasRest;
+
     private long restored;
 
-    JournalRecovery(LogStore store, LogDirectory directory, long nowMs) {
+    private interface LogLookup {
+        /** Null if the batches of this partition are skipped. */
+        PartitionLog find(TopicIdPartition partition) throws IOException;
+    }
+
+    private interface BatchVisitor {
+        void visit(PartitionLog log, ByteBuffer batch) throws IOException;
+    }
+
+    /** @param losses those of the directory's load, to which this adds its own */
+    JournalRecovery(LogStore store, LogDirectory directory, Map<PartitionLog, Loss> losses, long nowMs) {
+        this.losses = losses;
         this.store = store;
         this.directory = directory;
         this.nowMs = nowMs;
@@ -54,11 +75,19 @@ final class JournalRecovery {
                 logs.put(log.partition(), log);
             }
         }
-        long entries = new JournalReplay(directory).run(this::restore);
+        long entries = replay(this::logOf, (log, batch) -> {
+            named.add(log);
+            hasRest |= !restore(log, batch);
+        });
         // Flush all logs before the journal is deleted. Even a log that lost nothing may have its last records only in
         // the page cache.
         for (var log : named) {
             log.flush(nowMs);
+            dropNeedlessStray(log);
+        }
+        if (hasRest) {
+            fillHoles();
+            setRestAside();
         }
         if (entries > 0) {
             LOG.info(
@@ -70,22 +99,82 @@ final class JournalRecovery {
         }
     }
 
-    private void restore(TopicIdPartition partition, ByteBuffer batches, long voidFrom) throws IOException {
-        if (batches.getLong(0) >= voidFrom) {
-            return;
-        }
-        var log = logOf(partition);
-        if (log == null) {
-            return;
-        }
-        named.add(log);
-        while (batches.hasRemaining()) {
-            int at = batches.position();
-            var batch = batches.slice(at, BEFORE_SIZE_BYTES + batches.getInt(at + SIZE_AT));
-            batches.position(at + batch.remaining());
-            if (batch.getLong(0) >= voidFrom || !restore(log, batch)) {
-                return;
+    /** Returns the number of entries. */
+    private long replay(LogLookup lookup, BatchVisitor visitor) throws IOException {
+        return new JournalReplay(directory).run((partition, batches, voidFrom) -> {
+            var log = batches.getLong(0) < voidFrom ? lookup.find(partition) : null;
+            for (int at = 0; log != null && at < batches.limit() && batches.getLong(at) < voidFrom; ) {
+                int sizeBytes = BEFORE_SIZE_BYTES + batches.getInt(at + SIZE_AT);
+                visitor.visit(log, batches.slice(at, sizeBytes));
+                at += sizeBytes;
             }
+        });
+    }
+
+    private PartitionLog restoredLog(TopicIdPartition partition) {
+        var log = logs.get(partition.topicPartition());
+        return log != null && log.topicId().equals(partition.topicId()) ? log : null;
+    }
+
+    /** The journal usually gives back all that the load has cut off. */
+    private void dropNeedlessStray(PartitionLog log) throws IOException {
+        var stray = Optional.ofNullable(losses.get(log)).flatMap(Loss::setAside);
+        if (stray.isPresent()
+                && StrayLog.read(directory.disk(), stray.get(), log.partition()).endOffset()
+                        <= log.view().logEndOffset()) {
+            directory.disk().deleteRecursively(stray.get());
+            LOG.info("The journal has restored all records in {}, so that is deleted", stray.get());
+        }
+    }
+
+    private void fillHoles() throws IOException {
+        var repairs = new LinkedHashMap<PartitionLog, JournalRepair>();
+        try {
+            replay(this::restoredLog, (log, batch) -> repairs.computeIfAbsent(log, key -> new JournalRepair(log, nowMs))
+                    .offer(batch));
+            for (var repair : repairs.values()) {
+                repair.finishSegment();
+            }
+        } finally {
+            repairs.values().forEach(JournalRepair::close);
+        }
+    }
+
+    /** The journal is deleted next, and may have the only copy. */
+    private void setRestAside() throws IOException {
+        var strays = new LinkedHashMap<PartitionLog, SetAsideLog>();
+        try {
+            replay(this::restoredLog, (log, batch) -> {
+                long first = batch.getLong(0);
+                long end = first + batch.getInt(LAST_DELTA_AT) + 1;
+                var view = log.view();
+                if (end > view.logEndOffset()) {
+                    noteLoss(log);
+                }
+                if (end > view.logEndOffset()
+                        || view.damage()
+                                .firstBetween(Math.max(first, view.localStartOffset()), end)
+                                .isPresent()) {
+                    strays.computeIfAbsent(log, key -> new SetAsideLog(directory, log.partition()))
+                            .append(batch);
+                }
+            });
+            for (var stray : strays.entrySet()) {
+                LOG.warn(
+                        "The journal has records of {} that do not fit into its damaged log. They are kept in {}",
+                        stray.getKey(),
+                        stray.getValue().force().orElseThrow());
+            }
+        } finally {
+            for (var stray : strays.values()) {
+                stray.close();
+            }
+        }
+    }
+
+    private void noteLoss(PartitionLog log) {
+        if (losses.putIfAbsent(log, new Loss("ends before the records of the journal", Optional.empty())) == null) {
+            directory.markers().unmarkIntact();
         }
     }
 
@@ -157,21 +246,15 @@ final class JournalRecovery {
         int epoch = batch.getInt(EPOCH_AT);
         var view = log.view();
         if (first > view.logEndOffset()) {
-            LOG.warn(
-                    "The journal has records of {} from offset {}, but the damaged log ends at offset {}. These "
-                            + "records of the journal are lost",
-                    log,
-                    first,
-                    view.logEndOffset());
             return false;
         }
         if (last < view.logEndOffset()) {
-            var known = log.epochAt(last);
-            if (last < view.localStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
-                return true;
-            }
             // The epochs of a hole may be unknown, and the records behind it must stay.
             if (view.damage().firstBetween(first, last + 1).isPresent()) {
+                return false;
+            }
+            var known = log.epochAt(last);
+            if (last < view.localStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
                 return true;
             }
         }
@@ -179,7 +262,7 @@ final class JournalRecovery {
             log.truncateTo(first, nowMs);
         } catch (CorruptRecordsException e) {
             LOG.warn("The journal's records of {} from offset {} cannot be restored: {}", log, first, e.getMessage());
-            directory.noteLostWrites();
+            noteLoss(log);
             return false;
         }
         var result = log.stage(batch, Integer.MAX_VALUE, AppendOrigin.REPLICATION, nowMs);

@@ -64,6 +64,7 @@ public final class LogStore implements AutoCloseable {
     private final FutureLogs futures;
     private final NewLogs newLogs;
     private long lastBrokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
+    private boolean hasLostRecords;
     private volatile Runnable whenDirectoryFails = () -> {};
     private volatile long brokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
 
@@ -144,9 +145,15 @@ public final class LogStore implements AutoCloseable {
         return lastBrokerEpoch;
     }
 
-    /** For a broker that has lost records since, although the markers are there. */
-    public void forgetCleanShutdown() {
+    /** For a broker that has lost records since its last run, whatever the markers say. */
+    public void noteLostRecords() {
+        hasLostRecords = true;
         lastBrokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
+    }
+
+    /** Whether the start has found a log to be shorter than it may have been, or missing. */
+    public boolean hasLostRecords() {
+        return hasLostRecords;
     }
 
     void lastBrokerEpoch(long epoch) {

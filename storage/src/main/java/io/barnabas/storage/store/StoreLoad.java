@@ -52,14 +52,16 @@ final class StoreLoad {
             loads.forEach(DirectoryLoad::abandon);
             throw e;
         }
-        var shortened = loads.stream().filter(DirectoryLoad::isShortened).toList();
+        var shortened = loads.stream().filter(load -> !load.losses().isEmpty()).toList();
         if (!loads.stream().allMatch(DirectoryLoad::isClean) || !shortened.isEmpty()) {
             // The journal of one directory may have records for the logs in another.
             store.beginWriting();
         }
-        var epochs =
-                loads.stream().mapToLong(DirectoryLoad::brokerEpoch).distinct().toArray();
-        if (epochs.length == 1 && store.offline().isEmpty() && shortened.isEmpty()) {
+        var epochs = loads.stream()
+                .mapToLong(load -> load.lastRun().stopEpoch())
+                .distinct()
+                .toArray();
+        if (epochs.length == 1 && store.offline().isEmpty()) {
             store.lastBrokerEpoch(epochs[0]);
         }
         for (var load : loads) {
@@ -69,6 +71,9 @@ final class StoreLoad {
         // The log that a journal entry belongs to may be in any directory, so all directories must be loaded first. The
         // entries must be in the logs before the store chooses between two logs of one partition.
         loads.forEach(this::recoverJournal);
+        if (loads.stream().anyMatch(load -> !load.losses().isEmpty())) {
+            store.noteLostRecords();
+        }
         for (var load : loads) {
             load.logs().stream().filter(store::isUnused).forEach(this::adopt);
         }
@@ -103,8 +108,8 @@ final class StoreLoad {
     private void checkpoint(DirectoryLoad load) {
         var directory = load.directory();
         if (store.logsIn(directory).stream()
-                .anyMatch(log -> load.recoveryPoints().getOrDefault(log.partition(), 0L)
-                        > log.view().logEndOffset())) {
+                .anyMatch(
+                        log -> load.flushedOffset(log.partition()) > log.view().logEndOffset())) {
             store.checkpoint(directory);
         } else if (directory.isOnline()) {
             try {
@@ -122,7 +127,7 @@ final class StoreLoad {
         }
         try {
             if (!load.isClean()) {
-                new JournalRecovery(store, directory, clock.nowMs()).run();
+                new JournalRecovery(store, directory, load.losses(), clock.nowMs()).run();
             }
             new JournalReplay(directory).delete();
         } catch (IOException e) {

@@ -15,12 +15,15 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
+import io.barnabas.storage.dir.LastRun;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.recovery.SavedLog;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StrayLogs {
     /** Holds the topic id of a claim. It is deleted when the checkpoints have the log. */
-    static final String CLAIM_FILE = "barnabas-restore";
+    static final String CLAIM_FILE = OwnFile.RESTORE_CLAIM.fileName();
 
     private static final Logger LOG = LoggerFactory.getLogger(StrayLogs.class);
 
@@ -41,6 +44,7 @@ public final class StrayLogs {
 
     private final LogStore store;
     private final Map<Claim, Location> claims = new ConcurrentHashMap<>();
+    private final Map<Path, StrayLog> described = new ConcurrentHashMap<>();
 
     StrayLogs(LogStore store) {
         this.store = store;
@@ -62,6 +66,30 @@ public final class StrayLogs {
             }
         }
         return logs;
+    }
+
+    /** Describes those that a start has cut off their logs, and that have records. Each is read only once. */
+    public List<StrayLog> setAside() {
+        var logs = new ArrayList<StrayLog>();
+        for (var directory : store.online()) {
+            directory.setAside().removeIf(path -> !directory.disk().exists(path));
+            directory
+                    .setAside()
+                    .forEach(path -> logs.add(described.computeIfAbsent(path, key -> describe(directory, path))));
+        }
+        logs.removeIf(log -> log == null || log.endOffset() <= log.startOffset());
+        return logs;
+    }
+
+    private static StrayLog describe(LogDirectory directory, Path path) {
+        try {
+            var partition =
+                    PartitionDirectory.parseStray(path.getFileName().toString()).orElseThrow();
+            return StrayLog.read(directory.disk(), path, partition);
+        } catch (IOException e) {
+            LOG.debug("Cannot read {}", path, e);
+            return null;
+        }
     }
 
     /**
@@ -104,6 +132,9 @@ public final class StrayLogs {
     void found(LogDirectory directory, Path path) throws IOException {
         var file = path.resolve(CLAIM_FILE);
         var partition = PartitionDirectory.parseStray(path.getFileName().toString());
+        if (partition.isPresent() && directory.disk().exists(path.resolve(OwnFile.SET_ASIDE.fileName()))) {
+            directory.setAside().add(path);
+        }
         if (partition.isPresent() && directory.disk().exists(file)) {
             var topicId = new String(directory.disk().readAll(file), StandardCharsets.UTF_8);
             claims.put(new Claim(topicId, partition.get().partition()), new Location(directory, path, partition.get()));
@@ -161,6 +192,7 @@ public final class StrayLogs {
         if (!stray.equals(renamed)) {
             store.newLogs().makeRoomFor(partition, stray.directory);
             PartitionMetadataFile.write(disk, stray.path, id.topicId());
+            disk.delete(stray.path.resolve(OwnFile.SET_ASIDE.fileName()));
             disk.delete(path);
             disk.rename(stray.path, path);
             claims.put(claim, renamed);
@@ -176,18 +208,9 @@ public final class StrayLogs {
         // Only the last segment is read through, because the other partitions of the worker wait meanwhile.
         long recoveryPoint = bases.isEmpty() ? 0 : bases.get(bases.size() - 1);
         var context = store.context(id.topicPartition(), at.directory, at.path);
-        return PartitionLog.load(
-                context,
-                config,
-                topic -> true,
-                0,
-                recoveryPoint,
-                0,
-                PartitionLog.NEVER_CLEANED,
-                false,
-                null,
-                nowMs,
-                n -> {});
+        var saved = new SavedLog(LastRun.UNKNOWN, 0, recoveryPoint, recoveryPoint, 0, PartitionLog.NEVER_CLEANED, null);
+        return PartitionLog.load(context, config, topic -> true, saved, nowMs, n -> {})
+                .log();
     }
 
     /**

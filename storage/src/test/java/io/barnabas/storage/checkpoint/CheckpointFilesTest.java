@@ -108,8 +108,10 @@ class CheckpointFilesTest {
         var kafka = new CleanShutdownFileHandler(directory.toString());
         assertEquals(OptionalLong.of(42), kafka.read());
         kafka.write(43);
-        assertEquals(OptionalLong.of(43), CleanShutdown.brokerEpoch(disk, directory));
+        assertEquals(
+                OptionalLong.of(43),
+                CleanShutdown.brokerEpoch(Files.readString(directory.resolve(CleanShutdown.FILE))));
         assertTrue(CleanShutdown.consume(disk, directory));
-        assertEquals(OptionalLong.empty(), CleanShutdown.brokerEpoch(disk, directory));
+        assertEquals(OptionalLong.empty(), kafka.read());
     }
 }

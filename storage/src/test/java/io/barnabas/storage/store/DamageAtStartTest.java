@@ -58,7 +58,7 @@ class DamageAtStartTest {
 
     @BeforeEach
     void create() throws IOException {
-        store = StoredLogs.open(new RealDisk(), CONFIG, directory);
+        store = storeIn(directory);
         log = store.create(StoredLogs.partition(0), CONFIG);
     }
 
@@ -173,7 +173,7 @@ class DamageAtStartTest {
         appendPlain(0, 2);
         roll();
         appendPlain(0, 1);
-        store.abandon();
+        kill();
         delete(0, ".log");
 
         open();
@@ -228,6 +228,8 @@ class DamageAtStartTest {
             }
             log.flush(NOW);
             log.listSegments();
+            // Compaction does this before it replaces a segment.
+            store.checkpoint();
             var cleaned = log.createCleanedSegment(0);
             cleaned.write(new ByteBuffer[] {copy.slice(0, positions[2])}, 1, positions[2]);
             disk.lose(log.view().segment(1).log().path());
@@ -382,7 +384,7 @@ class DamageAtStartTest {
         openIn(directory, second);
         var target = StoredLogs.otherDirectory(store, log);
         store.move(log, target).copy(10_000, NOW);
-        Files.writeString(target.bootMarker(), PAGE_CACHE + "\n");
+        target.markers().markIntact();
         store.abandon();
         try (var found = Files.list(second)) {
             var future =
@@ -529,7 +531,8 @@ class DamageAtStartTest {
 
         open();
 
-        assertTrue(Files.notExists(log.directory().bootMarker()));
+        assertTrue(store.hasLostRecords());
+        assertTrue(Files.notExists(directory.resolve("barnabas-boot")));
     }
 
     private static ByteBuffer plain() {
@@ -572,8 +575,8 @@ class DamageAtStartTest {
         log.skipTo(log.view().logEndOffset(), NOW);
     }
 
-    private void kill() throws IOException {
-        Files.writeString(log.directory().bootMarker(), PAGE_CACHE + "\n");
+    private void kill() {
+        log.directory().markers().markIntact();
         store.abandon();
     }
 
@@ -588,9 +591,13 @@ class DamageAtStartTest {
     }
 
     private void openIn(Path... directories) {
-        var config = StoredLogs.builder(CONFIG, directories).pageCacheId(path -> Optional.of(PAGE_CACHE));
-        store = LogStore.open(config.build(), new RealDisk(), () -> NOW);
+        store = storeIn(directories);
         log = StoredLogs.log(store, 0);
+    }
+
+    private static LogStore storeIn(Path... directories) {
+        var config = StoredLogs.builder(CONFIG, directories).pageCacheId(path -> Optional.of(PAGE_CACHE));
+        return LogStore.open(config.build(), new RealDisk(), () -> NOW);
     }
 
     private Path file(long baseOffset, String ending) {

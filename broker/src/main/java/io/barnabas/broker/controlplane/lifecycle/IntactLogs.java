@@ -1,55 +1,28 @@
 package io.barnabas.broker.controlplane.lifecycle;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.OptionalLong;
 
 import io.barnabas.metadata.image.BrokerImage;
-import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.store.LogStore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Knows how far an election can trust this broker's logs, although it was not shut down cleanly (decision 19 of
- * raft-metadata). Each log directory has two files for that. One has the broker epoch, which differs in an old copy of
- * the directory. The other has the id of the page cache, which differs after a reboot, a new mount or an error of the
- * file system. A third file has the stamp of the second, which differs if copied files were put back meanwhile.
+ * raft-metadata). It compares the last run of each log directory with the metadata.
  */
 public final class IntactLogs {
-    private static final Logger LOG = LoggerFactory.getLogger(IntactLogs.class);
-
     private final LogStore logs;
-    /** As they were at the start, so that a marker never vouches for the time after an error. */
-    private final Map<LogDirectory, String> pageCacheIds = new LinkedHashMap<>();
-
     private final boolean areCurrent;
     private final boolean areIntact;
     private final long previousBrokerEpoch;
 
     /**
-     * Reads the files.
+     * Judges what the start has found.
      *
      * @param previous the registration of the broker's last process; null if there is none
-     * @param lacksRecords whether the start has found that logs are missing
      * @param isMetadataRestored whether the metadata is from a backup, and so does not know who led last
      */
-    public IntactLogs(
-            LogStore logs,
-            Function<Path, Optional<String>> pageCacheId,
-            BrokerImage previous,
-            boolean lacksRecords,
-            boolean isMetadataRestored) {
+    public IntactLogs(LogStore logs, BrokerImage previous, boolean isMetadataRestored) {
         this.logs = logs;
-        for (var directory : logs.directories()) {
-            if (directory.isOnline()) {
-                pageCacheId.apply(directory.path()).ifPresent(id -> pageCacheIds.put(directory, id));
-            }
-        }
         var used = logs.directories().stream()
                 .filter(directory -> previous != null
                         && directory.isOnline()
@@ -60,19 +33,20 @@ public final class IntactLogs {
                 .toList();
         this.areCurrent = !isMetadataRestored
                 && !used.isEmpty()
-                && used.stream()
-                        .allMatch(directory -> has(directory, epochFile(directory), Long.toString(previous.epoch())));
+                && used.stream().allMatch(directory -> directory
+                        .markers()
+                        .lastRun()
+                        .registeredEpoch()
+                        .equals(OptionalLong.of(previous.epoch())));
         this.areIntact = areCurrent
-                && !lacksRecords
-                && pageCacheIds.keySet().containsAll(used)
+                && !logs.hasLostRecords()
                 && used.equals(logs.directories())
                 && used.stream()
-                        .allMatch(directory -> has(directory, directory.bootMarker(), pageCacheIds.get(directory)))
-                && used.stream().allMatch(IntactLogs::hasOriginalMarker);
+                        .allMatch(directory -> directory.markers().lastRun().keptPageCache());
         this.previousBrokerEpoch = areIntact ? previous.epoch() : logs.lastBrokerEpoch();
         if (!areIntact) {
             // The next process may find no sign of the loss any more.
-            logs.directories().forEach(LogDirectory::noteLostWrites);
+            logs.directories().forEach(directory -> directory.markers().unmarkIntact());
         }
     }
 
@@ -96,53 +70,11 @@ public final class IntactLogs {
 
     /** Lets the next start know that the directories are current. */
     void markCurrent(long brokerEpoch) {
-        logs.directories().forEach(directory -> write(directory, epochFile(directory), Long.toString(brokerEpoch)));
+        logs.directories().forEach(directory -> directory.markers().markCurrent(brokerEpoch));
     }
 
     /** Lets the next start know that they are intact, unless their page cache is lost. */
     void markIntact() {
-        pageCacheIds.forEach((directory, id) -> {
-            write(directory, directory.bootMarker(), id);
-            markerStamp(directory).ifPresent(stamp -> write(directory, stampFile(directory), stamp));
-        });
-    }
-
-    private static boolean hasOriginalMarker(LogDirectory directory) {
-        return markerStamp(directory)
-                .filter(stamp -> has(directory, stampFile(directory), stamp))
-                .isPresent();
-    }
-
-    private static Optional<String> markerStamp(LogDirectory directory) {
-        return directory.disk().stamp(directory.bootMarker()).map(stamp -> stamp.inode() + " " + stamp.changedNanos());
-    }
-
-    /** No file can contain its own ctime. */
-    private static Path stampFile(LogDirectory directory) {
-        return directory.path().resolve("barnabas-boot-stamp");
-    }
-
-    private static Path epochFile(LogDirectory directory) {
-        return directory.path().resolve("barnabas-broker-epoch");
-    }
-
-    private static boolean has(LogDirectory directory, Path file, String line) {
-        try {
-            return new String(directory.disk().readAll(file), StandardCharsets.UTF_8).equals(line + "\n");
-        } catch (IOException e) {
-            LOG.debug("Cannot read {}", file, e);
-            return false;
-        }
-    }
-
-    /** Without the file, the next start only assumes the worst. */
-    private static void write(LogDirectory directory, Path file, String line) {
-        try {
-            if (directory.isOnline()) {
-                directory.disk().replace(file, (line + "\n").getBytes(StandardCharsets.UTF_8));
-            }
-        } catch (IOException e) {
-            LOG.debug("Cannot write {}", file, e);
-        }
+        logs.directories().forEach(directory -> directory.markers().markIntact());
     }
 }

@@ -78,9 +78,7 @@ public final class LogEndReporter implements AutoCloseable {
             return;
         }
         brokerEpoch = own.epoch();
-        if (cluster.brokers().size() > 1) {
-            markLogs(own.epoch());
-        }
+        markLogs(own.epoch());
         if (hasNews || !change.brokerIds().isEmpty()) {
             isOutdated = true;
             schedule(0);

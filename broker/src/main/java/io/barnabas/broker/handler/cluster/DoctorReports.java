@@ -25,6 +25,7 @@ import io.barnabas.protocol.message.NodeReportRequest.OffsetTimeQuery;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.DamageReport;
 import io.barnabas.protocol.message.NodeReportResponse.OffsetTimes;
+import io.barnabas.protocol.message.NodeReportResponse.SetAsideReport;
 import io.barnabas.protocol.message.NodeReportResponse.StalledLog;
 import io.barnabas.protocol.message.NodeReportResponse.UncleanElection;
 import io.barnabas.storage.runtime.StateBudget;
@@ -60,12 +61,15 @@ public record DoctorReports(
         var damage = context.<List<DamageReport>>snapshotOf("damage", health::damage).stream()
                 .filter(each -> each.topicName().equals(TopicNames.METADATA_TOPIC)
                         || context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topicName()));
+        var setAside = context.<List<SetAsideReport>>snapshotOf("set aside", health::setAside).stream()
+                .filter(log -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, log.topicName()));
         var elections = context.<List<UncleanElection>>snapshotOf("elections", health::uncleanElections).stream()
                 .filter(each -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, each.topicName()));
         return new NodeReportResponse()
                 .health(health.topicsWithoutBackup(leftOut.toList())
                         .stalledLogs(stalled.toList())
                         .uncleanElections(elections.toList())
+                        .setAside(setAside.toList())
                         .damage(damage.toList()));
     }
 

@@ -100,6 +100,7 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
         findings.addAll(facts.uploads().findings());
         findings.addAll(new DiskFindings(cluster, facts).all());
         findings.addAll(new DamageFindings(facts).all());
+        findings.addAll(new SetAsideFindings(facts).all());
         findings.addAll(new StallFindings(facts).all());
         findings.addAll(new IncidentFindings(facts).all());
         facts.nodes().forEach((node, health) -> {

@@ -58,6 +58,31 @@ class DamageCommandsIT extends OnExaminedBroker {
     }
 
     @Test
+    void recordsBehindACutAreNamedAndRestored() throws Exception {
+        stop();
+        broker = null;
+        // This leaves what a power loss before the first flush would.
+        for (var name : List.of(
+                ".kafka_cleanshutdown",
+                "barnabas-boot",
+                "recovery-point-offset-checkpoint",
+                "orders-0/barnabas-segments")) {
+            Files.deleteIfExists(home.resolve("data").resolve(name));
+        }
+        try (var segment = new RandomAccessFile(file(4, ".log").toFile(), "rw")) {
+            segment.seek(500);
+            segment.write('?');
+        }
+        start(Map.of());
+
+        var finding = doctor.awaitFinding(FindingKind.RECORDS_SET_ASIDE, "orders-0", "offsets 5 to 9");
+        assertTrue(doctor.apply(finding).out().contains("orders"));
+        done("topic restore orders --as rescued --yes");
+        assertEquals(5, done("consume rescued --from beginning --max 5").lines().count());
+        doctor.awaitQuiet();
+    }
+
+    @Test
     void aMissingIndexIsRebuiltAndTheDiskIsSuspected() throws Exception {
         Files.delete(file(4, ".timeindex"));
         assertSays(0, "repaired", "check", "--broker", "1");

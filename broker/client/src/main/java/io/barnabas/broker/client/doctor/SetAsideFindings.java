@@ -1,0 +1,42 @@
+package io.barnabas.broker.client.doctor;
+
+import java.util.List;
+
+import io.barnabas.protocol.message.NodeReportResponse.SetAsideReport;
+
+/** Names the intact records that a start has taken out of their logs. */
+record SetAsideFindings(HealthCheck.HealthFacts facts) {
+    private static final int MOST_EXAMPLES = 3;
+
+    List<Finding> all() {
+        return facts.nodes().entrySet().stream()
+                .filter(node -> !node.getValue().setAside().isEmpty())
+                .map(node -> finding(node.getKey(), node.getValue().setAside()))
+                .toList();
+    }
+
+    private static Finding finding(int node, List<SetAsideReport> logs) {
+        var names = logs.stream()
+                .map(log -> log.topicName() + "-" + log.partition())
+                .distinct()
+                .toList();
+        return new Finding(
+                FindingKind.RECORDS_SET_ASIDE,
+                Severity.WARNING,
+                "A start of node " + node + " has set records of " + Phrases.some(names)
+                        + " aside, because records before them were missing or damaged.",
+                names,
+                logs.stream()
+                        .limit(MOST_EXAMPLES)
+                        .map(log -> "The offsets " + log.fromOffset() + " to " + (log.endOffset() - 1) + " are in "
+                                + log.path() + ".")
+                        .toList(),
+                List.of(
+                        Remedy.run(
+                                "If no other replica had them, consumers no longer get them. List these stray logs, and"
+                                        + " make a topic of them with \"barnabas topic restore TOPIC --as NAME\".",
+                                "topic",
+                                "strays"),
+                        Remedy.byHand("If you do not need them, delete the directories.")));
+    }
+}

@@ -1,0 +1,329 @@
+package io.barnabas.storage.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.storage.dir.RunEnding;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.Durability;
+import io.barnabas.storage.log.LogConfig;
+import io.barnabas.storage.log.PartitionLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** No start deletes an intact batch. Each batch has one record, and the same size. */
+class IntactBatchesAtStartTest {
+    private static final long NOW = 1_000_000;
+    private static final Path DATA = Path.of("/data");
+    private static final LogConfig PLAIN = LogConfig.builder().build();
+    private static final LogConfig DURABLE =
+            LogConfig.builder().durability(Durability.FSYNC).build();
+    private static final int BATCH_BYTES = batch().remaining();
+    private static final int LENGTH = 9;
+    private static final int VALUE = 70;
+
+    private SimulatedDisk disk = new SimulatedDisk();
+    private LogStore store;
+    private PartitionLog log;
+
+    @BeforeEach
+    void create() throws IOException {
+        store = storeOnDisk();
+        log = store.create(StoredLogs.partition(0), PLAIN);
+    }
+
+    @AfterEach
+    void close() {
+        store.abandon();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PROCESS_ENDED,false,1", "PROCESS_ENDED,false,4", "UNKNOWN,true,1", "UNKNOWN,true,4"})
+    void oneChangedBitCostsOneBatch(RunEnding ending, boolean isFlushed, int damaged) throws IOException {
+        for (int bit = 8 * Long.BYTES; bit < 8 * BATCH_BYTES; bit++) {
+            // The leader epoch and the base offset have no checksum.
+            if (bit / 8 < 12 || bit / 8 >= 16) {
+                store.abandon();
+                disk = new SimulatedDisk();
+                create();
+                append(5);
+                if (isFlushed) {
+                    flush();
+                }
+                end(ending);
+                flip(0, damaged, bit / 8, 1 << (bit % 8));
+                open();
+                assertEquals("end 5, holes [%d..%d], aside []".formatted(damaged, damaged + 1), state(), "bit " + bit);
+            }
+        }
+    }
+
+    @Test
+    void theLastFlushedBatchIsNotTakenForATornOne() throws IOException {
+        append(3);
+        flush();
+        // No start may lower the recovery point either.
+        for (int i = 0; i < 2; i++) {
+            end(RunEnding.UNKNOWN);
+            open();
+        }
+        append(2);
+        end(RunEnding.UNKNOWN);
+        flip(0, 2, VALUE, 1);
+
+        assertOpens("end 5, holes [2..3], aside []");
+    }
+
+    @Test
+    void aBatchThatReplacesTheLastFlushedOneMayBeTorn() throws IOException {
+        append(3);
+        flush();
+        log.truncateTo(2, NOW);
+        append(1);
+        end(RunEnding.UNKNOWN);
+        flip(0, 2, VALUE, 1);
+
+        assertOpens("end 2, holes [], aside []");
+    }
+
+    @Test
+    void aDamagedEndStaysKnownAfterAPowerLoss() throws IOException {
+        append(3);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 2, VALUE, 1);
+        open();
+        disk = disk.crash(new Random(1));
+
+        assertOpens("end 3, holes [2..3], aside []");
+    }
+
+    @Test
+    void theJournalOfAnotherLogDecidesNothing() throws IOException {
+        append(4);
+        log = store.create(StoredLogs.partition(1), DURABLE);
+        append(1);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, VALUE, 1);
+
+        assertOpens("end 4, holes [1..2], aside []");
+        assertFalse(store.hasLostRecords());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PROCESS_ENDED", "UNKNOWN"})
+    void theJournalGivesBackWhatItHas(RunEnding ending) throws IOException {
+        append(3);
+        flush();
+        log.reconfigure(DURABLE);
+        append(5);
+        end(ending);
+        for (int damaged : List.of(2, 3, 5, 7)) {
+            flip(0, damaged, VALUE, 1);
+        }
+
+        assertOpens("end 8, holes [2..3], aside []");
+        assertEquals(5, StoredLogs.batches(log, 3, 10_000).size());
+        disk = disk.crash(new Random(1));
+        assertOpens("end 8, holes [2..3], aside []");
+    }
+
+    @Test
+    void theJournalGivesBackADeletedSegment() throws IOException {
+        log.reconfigure(DURABLE);
+        append(2);
+        log.skipTo(2, NOW);
+        append(2);
+        end(RunEnding.PROCESS_ENDED);
+        disk.lose(file(0));
+
+        assertOpens("end 4, holes [], aside []");
+        assertEquals(4, StoredLogs.batches(log, 0, 10_000).size());
+    }
+
+    @Test
+    void theJournalsBatchesBehindAShortLogAreSetAside() throws IOException {
+        append(3);
+        log.reconfigure(DURABLE);
+        append(4);
+        end(RunEnding.PROCESS_ENDED);
+        disk.cut(file(0), BATCH_BYTES);
+
+        assertOpens("end 1, holes [], aside [3, 4, 5, 6]");
+        assertTrue(store.hasLostRecords());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LENGTH, VALUE})
+    void theBatchesBehindACutAreSetAside(int position) throws IOException {
+        loseUnflushedBatches(position);
+
+        assertOpens("end 1, holes [], aside [2, 4, 6, 7]");
+        assertTrue(store.hasLostRecords());
+        end(RunEnding.CLEAN_STOP);
+        assertOpens("end 1, holes [], aside [2, 4, 6, 7]");
+        disk.deleteRecursively(store.strays().setAside().get(0).path());
+        assertEquals(List.of(), store.strays().setAside());
+    }
+
+    @Test
+    void aPowerLossMayTakeTheNameOfASegmentThatWasNotFlushed() throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        append(1);
+        end(RunEnding.UNKNOWN);
+        disk.lose(file(0));
+
+        assertOpens("end 0, holes [], aside [2]");
+    }
+
+    @Test
+    void aStartThatEndsAtAnyStepOfACutLosesNothing() throws IOException {
+        loseUnflushedBatches(VALUE);
+        disk.forceFileSystem(DATA);
+        var before = disk;
+        var left = new AtomicInteger();
+        for (int steps = 0; left.get() <= 0; steps++) {
+            var running = before.snapshot();
+            var random = new Random(steps);
+            var crashed = new ArrayList<SimulatedDisk>();
+            left.set(steps);
+            running.beforeEachOperation((operation, path) -> {
+                if (!operation.equals("read") && left.getAndDecrement() == 0) {
+                    crashed.add(running.snapshot().crash(random));
+                }
+            });
+            disk = running;
+            storeOnDisk().abandon();
+            disk = crashed.isEmpty() ? running.killProcess() : crashed.get(0);
+            assertOpens("end 1, holes [], aside [2, 4, 6, 7]");
+            store.abandon();
+        }
+    }
+
+    @Test
+    void withoutSpaceForAStrayLogTheBatchesStayInTheLog() throws IOException {
+        append(40);
+        end(RunEnding.UNKNOWN);
+        flip(0, 1, VALUE, 1);
+        disk.usableBytes(0);
+        disk.failWhen((operation, path) ->
+                operation.equals("write") && path.toString().contains("-stray"));
+
+        assertOpens("end 40, holes [1..2], aside []");
+        assertTrue(store.hasLostRecords() && log.directory().isOnline());
+    }
+
+    @Test
+    void aQuietLogIsFlushedAfterAWhile() throws IOException {
+        var flush = new QuietLogFlush(store);
+        append(3);
+        flush.run();
+        assertEquals(0, log.recoveryPoint());
+        append(1);
+        flush.run();
+        assertEquals(4, log.recoveryPoint());
+    }
+
+    private void loseUnflushedBatches(int position) throws IOException {
+        append(5);
+        log.skipTo(5, NOW);
+        append(3);
+        end(RunEnding.UNKNOWN);
+        flip(0, 1, position, 1);
+        flip(0, 3, position, 1);
+        flip(5, 0, position, 1);
+    }
+
+    private static ByteBuffer batch() {
+        return new RecordBatchBuilder().append(NOW, null, new byte[8]).build();
+    }
+
+    private void append(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            StoredLogs.append(log, batch(), 0, AppendOrigin.CLIENT, NOW);
+            if (log.config().durability() == Durability.FSYNC) {
+                var commit = store.newGroupCommit();
+                commit.add(log);
+                commit.run();
+            }
+        }
+    }
+
+    private void flush() throws IOException {
+        log.flush(NOW);
+        store.checkpoint();
+    }
+
+    private void end(RunEnding ending) {
+        if (ending == RunEnding.CLEAN_STOP) {
+            store.close();
+            return;
+        }
+        if (ending == RunEnding.PROCESS_ENDED) {
+            log.directory().markers().markIntact();
+        }
+        store.abandon();
+    }
+
+    private static Path file(long baseOffset) {
+        return DATA.resolve("topic-0").resolve("%020d.log".formatted(baseOffset));
+    }
+
+    private void flip(long baseOffset, int batch, int position, int mask) {
+        int at = batch * BATCH_BYTES + position;
+        byte old = disk.content(file(baseOffset)).orElseThrow()[at];
+        disk.overwrite(file(baseOffset), at, new byte[] {(byte) (old ^ mask)});
+    }
+
+    private LogStore storeOnDisk() {
+        var config = StoredLogs.builder(PLAIN, DATA).pageCacheId(path -> Optional.of("boot"));
+        return LogStore.open(config.build(), disk, () -> NOW);
+    }
+
+    private void open() {
+        store = storeOnDisk();
+        log = StoredLogs.log(store, 0);
+    }
+
+    private void assertOpens(String state) {
+        open();
+        assertEquals(state, state());
+    }
+
+    private String state() {
+        var holes = log.view().damage().ranges().stream()
+                .filter(range -> !range.isEmpty())
+                .map(range -> range.fromOffset() + ".." + range.endOffset())
+                .toList();
+        var aside = new TreeSet<Long>();
+        for (var stray : store.strays().setAside()) {
+            for (var file : disk.filesIn(stray.path(), ".log")) {
+                var bytes = ByteBuffer.wrap(disk.content(file).orElseThrow());
+                for (int at = 0; at + BATCH_BYTES <= bytes.limit(); at += BATCH_BYTES) {
+                    if (bytes.slice(at + 16, BATCH_BYTES - 16).equals(batch().slice(16, BATCH_BYTES - 16))) {
+                        aside.add(bytes.getLong(at));
+                    }
+                }
+            }
+        }
+        return "end " + log.view().logEndOffset() + ", holes " + holes + ", aside " + aside;
+    }
+}
