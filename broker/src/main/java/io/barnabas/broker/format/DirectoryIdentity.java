@@ -193,7 +193,7 @@ public final class DirectoryIdentity {
 
     /** Marks a directory as this node's, and creates it if necessary; durable when this returns. */
     public static void format(Path dir, String clusterId, int nodeId, Uuid directoryId) throws IOException {
-        Files.createDirectories(dir);
+        DISK.createDurably(dir);
         MetaProperties.of(clusterId, nodeId, directoryId).write(DISK, dir);
     }
 

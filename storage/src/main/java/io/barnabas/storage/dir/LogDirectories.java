@@ -73,8 +73,7 @@ public final class LogDirectories {
         try {
             if (!disk.exists(path)) {
                 LOG.info("Log directory {} not found, creating it.", path);
-                disk.createDirectories(path);
-                disk.forceDirectory(path.toAbsolutePath().getParent());
+                disk.createDurably(path);
             }
             if (!disk.isDirectory(path)) {
                 throw new IOException(path + " is not a directory");

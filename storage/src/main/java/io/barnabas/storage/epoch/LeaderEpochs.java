@@ -339,6 +339,7 @@ public final class LeaderEpochs {
         if (!unwritten) {
             return false;
         }
+        forceSegmentsBeforeFirstFile();
         var now = entries;
         hasDraft = false;
         stored = null;
@@ -348,6 +349,25 @@ public final class LeaderEpochs {
         stored = now;
         unwritten = false;
         return true;
+    }
+
+    /** Call this before a log gives up its first segment. Without the file, a start would blame a power loss. */
+    public synchronized void ensureFile() throws IOException {
+        if (!disk.exists(directory.resolve(FILE))) {
+            unwritten = true;
+            flush();
+        }
+    }
+
+    /** No power loss may keep the file and a later segment, but take the first one. */
+    private void forceSegmentsBeforeFirstFile() throws IOException {
+        if (!disk.exists(directory.resolve(FILE))
+                && disk.list(directory).stream()
+                                .filter(name -> name.endsWith(".log"))
+                                .count()
+                        > 1) {
+            disk.forceDirectory(directory);
+        }
     }
 
     /**

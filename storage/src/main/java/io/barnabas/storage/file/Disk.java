@@ -140,6 +140,16 @@ public interface Disk {
     /** Takes an exclusive lock on a file (created if absent) until closed; empty if another process or store has it. */
     Optional<Closeable> lock(Path file) throws IOException;
 
+    /** Like {@link #createDirectories}, but each new directory survives a power loss. */
+    default void createDurably(Path directory) throws IOException {
+        var parent = directory.toAbsolutePath().getParent();
+        if (parent != null && !isDirectory(directory)) {
+            createDurably(parent);
+            createDirectories(directory);
+            forceDirectory(parent);
+        }
+    }
+
     /** Whole content of a small file. */
     default byte[] readAll(Path file) throws IOException {
         try (var channel = open(file)) {

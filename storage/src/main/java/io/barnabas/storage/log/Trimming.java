@@ -65,7 +65,7 @@ final class Trimming {
         if (count == 0) {
             return 0;
         }
-        leaveToStore(count, nowMs);
+        saveForRecovery(count, nowMs);
         if (!log.segmentList.beginChange(0, chain.all().get(count - 1).baseOffset() + 1)) {
             return 0;
         }
@@ -99,10 +99,11 @@ final class Trimming {
     }
 
     /** If the disk is full, the deletion goes on: a restart then only forgets what the deleted segments said. */
-    private void leaveToStore(int count, long nowMs) throws StorageException {
+    private void saveForRecovery(int count, long nowMs) throws StorageException {
         var segments = log.chain.all();
         long offset = segments.get(count).baseOffset();
         try {
+            log.epochs.ensureFile();
             if (log.tiered.startOffset() < offset) {
                 // Recovery finds epochs and producers in the batches, but these will be gone.
                 log.epochs.flush();
@@ -115,7 +116,7 @@ final class Trimming {
             }
         } catch (IOException e) {
             if (!log.context.directory().isFullOrOutOfDescriptors(e)) {
-                throw log.changeFailed("note the tiered records of", e);
+                throw log.changeFailed("prepare to delete segments of", e);
             }
         }
     }

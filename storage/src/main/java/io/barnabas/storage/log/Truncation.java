@@ -91,6 +91,7 @@ final class Truncation {
             try {
                 noteCut(offset);
                 lowerRecoveryPoint(Math.min(offset, log.chain.firstOffset()));
+                log.epochs.ensureFile();
                 changeSegments(0, () -> log.chain.restartAt(offset, nowMs, nowMs + log.config.fileDeleteDelayMs()));
                 log.flusher.restartedAt(offset);
                 long startBefore = log.localStartOffset;

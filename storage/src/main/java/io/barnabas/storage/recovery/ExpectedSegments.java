@@ -25,6 +25,7 @@ import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.dir.LastRun;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.RunEnding;
+import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
@@ -89,9 +90,12 @@ final class ExpectedSegments {
      * Creates an empty segment for each missing one, so that the log keeps its start and its later segments. A log that
      * has lost its last segments is only shorter, and its leader sends them again.
      */
-    void standInForMissing(long logStartOffset) throws IOException {
+    void standInForMissing(SavedLog saved) throws IOException {
         var expected = new TreeSet<>(closed.keySet());
         expected.addAll(rolled.keySet());
+        if (mustBeginAtZero(saved)) {
+            expected.add(0L);
+        }
         list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
         if (expected.isEmpty()) {
             return;
@@ -103,11 +107,23 @@ final class ExpectedSegments {
         for (long base : expected) {
             if (!present.contains(base)
                     && present.higher(base) != null
-                    && all.higher(base) > logStartOffset
+                    && all.higher(base) > saved.logStartOffset()
                     && !isMergedAway(base, present.lower(base))) {
                 standIn(base);
             }
         }
+    }
+
+    /**
+     * Before the first flush, a power loss may take the first segment with its note, and keep a later one. A log that begins
+     * later on purpose has the file of its epochs ({@link LeaderEpochs#ensureFile}).
+     */
+    private boolean mustBeginAtZero(SavedLog saved) {
+        return lastRun.ending() == RunEnding.UNKNOWN
+                && saved.flushedOffset() == 0
+                && !names.contains(LeaderEpochs.FILE)
+                && !names.contains(SegmentList.FILE)
+                && !log.compacted().getAsBoolean();
     }
 
     /** Whether a compaction has put its offsets into the segment before it: an interrupted one, or another program's. */

@@ -50,7 +50,7 @@ public final class LogLoader {
             producers.foundTieredFile();
         }
         expected = new ExpectedSegments(log, names, saved.lastRun());
-        expected.standInForMissing(saved.logStartOffset());
+        expected.standInForMissing(saved);
         epochs.verify(names);
         boolean epochsKnown = epochs.size() > 0;
         var bases = baseOffsets(names);

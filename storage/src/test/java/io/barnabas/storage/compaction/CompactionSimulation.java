@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
@@ -174,6 +175,7 @@ class CompactionSimulation {
                         truncate();
                     }
                 }
+                case 10 -> killDuringWork();
                 default -> write();
             }
         }
@@ -317,6 +319,18 @@ class CompactionSimulation {
             compact();
         }
 
+        void killDuringWork() throws Exception {
+            breaking = true;
+            if (random.nextBoolean()) {
+                disk.killAfter(random.nextInt(6), random);
+                write();
+            } else {
+                disk.killAfter(random.nextInt(80), random);
+                compact();
+            }
+            restart(1 + random.nextInt(2));
+        }
+
         /** Truncates uncommitted records only. A compaction reads only committed ones. */
         void truncate() throws Exception {
             if (written.count() < 4 || breaking) {
@@ -360,6 +374,7 @@ class CompactionSimulation {
         void verify() throws Exception {
             var log = log();
             assertEquals(end(), log.view().logEndOffset());
+            assertEquals(List.of(), log.view().damage().ranges());
             var aborted = written.abortedOffsets();
             var expected = written.contents(aborted);
             var found = new WrittenBatches.Contents();

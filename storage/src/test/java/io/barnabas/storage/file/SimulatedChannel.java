@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
@@ -58,10 +59,10 @@ final class SimulatedChannel extends FileChannel {
 
     @Override
     public int write(ByteBuffer from, long at) throws IOException {
-        disk.check("write", path);
         var bytes = new byte[from.remaining()];
-        from.get(bytes);
-        file.write(at, bytes);
+        from.get(from.position(), bytes);
+        disk.write(path, file, at, bytes);
+        from.position(from.limit());
         return bytes.length;
     }
 

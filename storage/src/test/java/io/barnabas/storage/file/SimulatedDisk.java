@@ -9,22 +9,27 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.barnabas.storage.checkpoint.CleanShutdown;
 
 /**
  * A disk in memory that loses as much in a crash as a real disk may. Bytes written since the last force of their file
- * are lost or torn. The last creates, renames and deletes since the last force of a directory are undone. Operations
+ * are lost or torn. Any of the creates, renames and deletes since the last force of a directory are undone. Operations
  * can be made to fail. Thread-safe; all randomness comes from the generator given to {@link #crash}.
  */
 public final class SimulatedDisk implements Disk {
@@ -72,6 +77,10 @@ public final class SimulatedDisk implements Disk {
      * @param added null if only an entry is removed
      */
     private record Change(String removed, String added, Node node) {
+        List<String> names() {
+            return Stream.of(removed, added).filter(Objects::nonNull).toList();
+        }
+
         void applyTo(Map<String, Node> entries) {
             if (removed != null) {
                 entries.remove(removed);
@@ -82,7 +91,13 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
+    private record Write(SimulatedFile file, long position, byte[] bytes) {}
+
     private final DirectoryNode root;
+
+    /** Null unless a write is about to happen. */
+    private volatile Write beginning;
+
     private final Set<Path> locks = new HashSet<>();
     private volatile BiPredicate<String, Path> failing = (operation, path) -> false;
     private volatile BiConsumer<String, Path> watcher = (operation, path) -> {};
@@ -137,6 +152,14 @@ public final class SimulatedDisk implements Disk {
     /** Cuts a file on the medium, behind the back of the process. */
     public void cut(Path file, int sizeBytes) {
         tamper(file, channel -> channel.truncate(sizeBytes));
+    }
+
+    /** Puts a copy of a file in its place, behind the back of the process. */
+    public synchronized void putBack(Path file, byte[] content) {
+        var directory = (DirectoryNode) node(file.getParent());
+        directory.change(null, file.getFileName().toString(), new FileNode(new SimulatedFile()));
+        directory.force();
+        overwrite(file, 0, content);
     }
 
     /** Deletes a file for good, behind the back of the process. */
@@ -201,6 +224,32 @@ public final class SimulatedDisk implements Disk {
         return new SimulatedDisk(copy(root));
     }
 
+    /** Like the other method. If {@link #beforeEachOperation} calls it for a write, the first bytes of that are written. */
+    public synchronized SimulatedDisk killProcess(RandomGenerator random) {
+        var torn = beginning;
+        if (torn != null && torn.bytes.length > 0) {
+            torn.file.write(torn.position, Arrays.copyOf(torn.bytes, random.nextInt(torn.bytes.length)));
+        }
+        return killProcess();
+    }
+
+    /**
+     * Kills the process in the middle of a change of the disk, after so many others. {@link #crash} or
+     * {@link #killProcess()} then gives the disk for the next start.
+     */
+    public void killAfter(int changes, RandomGenerator random) {
+        var left = new AtomicInteger(changes);
+        beforeEachOperation((operation, path) -> {
+            if (!operation.equals("read") && left.getAndDecrement() == 0) {
+                killProcess(random);
+            }
+        });
+    }
+
+    public boolean hasCrashed() {
+        return crashed;
+    }
+
     /** A copy of all that was written. Both disks can be used, and neither changes the other. */
     public synchronized SimulatedDisk snapshot() {
         return new SimulatedDisk(snapshot(root));
@@ -225,9 +274,9 @@ public final class SimulatedDisk implements Disk {
     }
 
     private static DirectoryNode afterCrash(DirectoryNode directory, RandomGenerator random) {
-        int survivors = random.nextInt(directory.unsynced.size() + 1);
+
         var found = new TreeMap<>(directory.durable);
-        directory.unsynced.subList(0, survivors).forEach(change -> change.applyTo(found));
+        survivors(directory.unsynced, random).forEach(change -> change.applyTo(found));
         var result = new DirectoryNode();
         found.forEach((name, node) -> result.entries.put(
                 name,
@@ -238,12 +287,43 @@ public final class SimulatedDisk implements Disk {
         return result;
     }
 
+    /**
+     * Either the first changes survive, as with a journal, or any of them. Only those of one name keep their order, as they
+     * are in the same block.
+     */
+    private static List<Change> survivors(List<Change> changes, RandomGenerator random) {
+        if (changes.isEmpty() || random.nextInt(3) == 0) {
+            return changes.subList(0, random.nextInt(changes.size() + 1));
+        }
+        double share = random.nextBoolean() ? 0.5 : 0.85;
+        var survivors = new ArrayList<Change>();
+        var stale = new HashSet<String>();
+        for (var change : changes) {
+            if (random.nextDouble() < share && Collections.disjoint(stale, change.names())) {
+                survivors.add(change);
+            } else {
+                stale.addAll(change.names());
+            }
+        }
+        return survivors;
+    }
+
     private static DirectoryNode copy(DirectoryNode directory) {
         var result = new DirectoryNode();
         result.entries.putAll(directory.entries);
         result.durable.putAll(directory.durable);
         result.unsynced.addAll(directory.unsynced);
         return result;
+    }
+
+    void write(Path path, SimulatedFile file, long position, byte[] bytes) throws IOException {
+        beginning = new Write(file, position, bytes);
+        try {
+            check("write", path);
+        } finally {
+            beginning = null;
+        }
+        file.write(position, bytes);
     }
 
     void check(String operation, Path path) throws IOException {

@@ -50,6 +50,7 @@ class CrashSimulationTest {
     private static final int STEPS = 120;
     private static final int PRODUCERS = 3;
     private static final int IN_FLIGHT = 5;
+    private static final int RESTART = 7;
 
     @AfterAll
     static void restoreLogging() {
@@ -74,6 +75,9 @@ class CrashSimulationTest {
         final TopicIdPartition partition;
         final List<ByteBuffer> batches = new ArrayList<>();
         long written;
+        /** What a kill leaves, also in the middle of a step. */
+        long complete;
+
         long flushed;
         long logStart;
         /**
@@ -105,6 +109,7 @@ class CrashSimulationTest {
         void truncate(long offset) {
             batches.removeIf(batch -> StoredLogs.lastOffset(batch) >= offset);
             written = Math.min(written, offset);
+            complete = Math.min(complete, offset);
             flushed = Math.min(flushed, offset);
             logStart = Math.min(logStart, offset);
             deletedBelow = Math.min(deletedBelow, offset);
@@ -154,12 +159,7 @@ class CrashSimulationTest {
                 if (random.nextBoolean()) {
                     threads.runWaiting();
                 }
-                try {
-                    step(log(partition), models.get(partition));
-                } catch (StorageException e) {
-                    // The simulated disk failed, and the directory is offline until the next start.
-                    restart(2);
-                }
+                attempt(partition);
             }
             allWork = true;
             restart(1);
@@ -175,12 +175,36 @@ class CrashSimulationTest {
             }
         }
 
+        /** Takes a step, in the middle of which the process may be killed. */
+        void attempt(int partition) throws IOException {
+            int what = random.nextInt(31);
+            if (what != RESTART && random.nextInt(12) == 0) {
+                disk.killAfter(random.nextInt(random.nextBoolean() ? 4 : 40), random);
+            }
+            boolean hasFailed = false;
+            try {
+                step(what, log(partition), models.get(partition));
+            } catch (IOException e) {
+                if (!disk.hasCrashed() && !(e instanceof StorageException)) {
+                    throw e;
+                }
+                // The directory is offline until the next start.
+                hasFailed = true;
+            }
+            disk.beforeEachOperation((operation, path) -> {});
+            if (disk.hasCrashed()) {
+                restart(2 + random.nextInt(2));
+            } else if (hasFailed) {
+                restart(2);
+            }
+            models.forEach(model -> model.complete = model.written);
+        }
+
         PartitionLog log(int partition) throws StorageException {
             return store.create(models.get(partition).partition, logConfig);
         }
 
-        void step(PartitionLog log, Model model) throws IOException {
-            int what = random.nextInt(31);
+        void step(int what, PartitionLog log, Model model) throws IOException {
             if (SeedRange.isOneChosen()) {
                 System.out.println("step " + what + " on " + log + " " + log.view() + " rp " + log.recoveryPoint()
                         + " flushed " + model.flushed);
@@ -203,12 +227,16 @@ class CrashSimulationTest {
                 }
                 case 6 -> {
                     boolean haveExpired = random.nextInt(4) == 0;
-                    log.deleteSegmentsUpTo(haveExpired ? log.view().highWatermark() : log.deletableUpTo(nowMs), nowMs);
-                    model.logStart = Math.max(model.logStart, log.view().logStartOffset());
-                    model.deletedBelow = Math.max(model.deletedBelow, model.logStart);
+                    long upTo = haveExpired ? log.view().highWatermark() : log.deletableUpTo(nowMs);
+                    try {
+                        log.deleteSegmentsUpTo(upTo, nowMs);
+                    } finally {
+                        model.logStart = Math.max(model.logStart, log.view().logStartOffset());
+                        model.deletedBelow = Math.max(model.deletedBelow, model.logStart);
+                    }
                     store.deleteDue();
                 }
-                case 7 -> restart(random.nextInt(4));
+                case RESTART -> restart(random.nextInt(4));
                 case 8 -> {
                     if (random.nextInt(5) == 0) {
                         disk.failWhen((operation, path) -> operation.equals("force"));
@@ -394,6 +422,7 @@ class CrashSimulationTest {
             if (!inLog.isEmpty()) {
                 long offset = inLog.get(random.nextInt(inLog.size())).getLong(0);
                 model.flushed = Math.min(model.flushed, offset);
+                model.complete = offset;
                 log.truncateTo(offset, nowMs);
                 model.truncate(offset);
                 verify(log, model);
@@ -405,6 +434,7 @@ class CrashSimulationTest {
             long offset = Math.max(0, model.written + random.nextInt(3) * (random.nextInt(41) - 20));
             // If this fails, the log may still have any of the old records.
             model.flushed = 0;
+            model.complete = 0;
             model.written = Math.max(model.written, offset);
             model.logStart = model.written;
             model.deletedBelow = model.written;
@@ -419,6 +449,7 @@ class CrashSimulationTest {
 
         void verify(PartitionLog log, Model model) throws IOException {
             assertEquals(model.written, log.view().logEndOffset());
+            assertEquals(List.of(), log.view().damage().ranges());
             long from = log.view().logStartOffset();
             int maxBytes = 1 + random.nextInt(5_000);
             compare(model, from, StoredLogs.batches(log, from, maxBytes));
@@ -463,7 +494,7 @@ class CrashSimulationTest {
                 assertTrue(end >= model.flushed, "flushed up to " + model.flushed + ", found up to " + end);
                 assertTrue(end <= model.written, "written up to " + model.written + ", found up to " + end);
                 if ((kind == 0 || kind > 2) && !wasBroken) {
-                    assertEquals(model.written, end);
+                    assertTrue(end >= model.complete, "complete up to " + model.complete + ", found up to " + end);
                 }
                 model.truncate(end);
                 if (log.isPresent()) {

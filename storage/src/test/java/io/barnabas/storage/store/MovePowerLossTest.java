@@ -72,8 +72,7 @@ class MovePowerLossTest {
             store.close();
 
             var afterLoss = disk.crash(new Random(seed));
-            // This disk loses the newest names first, so the start would miss other files too, and rebuild the index.
-            // A real disk may lose only this name.
+
             assertEquals(1, afterLoss.filesIn(move.copy().path(), ".txnindex").size(), "seed " + seed);
             var again = open(afterLoss).moveOf(NAME).orElseThrow();
             assertEquals(0, again.copy(1_000, NOW));

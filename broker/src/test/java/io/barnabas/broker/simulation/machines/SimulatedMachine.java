@@ -159,13 +159,13 @@ public final class SimulatedMachine {
     }
 
     /**
-     * Stops the node in the middle of a task, before its next operation on the disk.
+     * Stops the node in the middle of a task, before its next operation on the disk or within a write.
      *
      * @param crash must crash this machine. It runs as soon as the task has unwound
      */
     public void halt(Runnable crash) {
         node.process().halt();
-        disk = disk.killProcess();
+        disk = disk.killProcess(events.random());
         afterHalt = crash;
     }
 
