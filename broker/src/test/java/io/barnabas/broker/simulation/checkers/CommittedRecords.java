@@ -176,9 +176,10 @@ public final class CommittedRecords {
         var view = partition.log().view();
         var leadership = partition.leadership();
         boolean isCredible = losses.spare(
-                partition.id(),
-                new ReplicaView(events.nowMs(), leadership.epoch(), leadership.local(), false, false),
-                Long.MAX_VALUE);
+                        partition.id(),
+                        new ReplicaView(events.nowMs(), leadership.epoch(), leadership.local(), false, false),
+                        Long.MAX_VALUE)
+                && !hasReturnedWithLostRecords(partition);
         // A copy that has just jumped to the log start of its source has no record that its followers could lack.
         boolean hasJumped = leadership.mode() == WriteMode.MIRRORED && view.highWatermark() <= view.localStartOffset();
         // Nor has a restored leader at its tiered end: they would get these records from the store.
@@ -195,6 +196,16 @@ public final class CommittedRecords {
                             && losses.touchSince(partition.id()::equals, 0));
             compare(nodeId, partition, isNew ? view.logStartOffset() : before.view.highWatermark(), isCredible);
         }
+    }
+
+    /** A replica that was removed before a loss, and is added again, has its old files until its first fetch. */
+    private boolean hasReturnedWithLostRecords(Partition replica) {
+        long highWatermark = replica.log().view().highWatermark();
+        return !replica.leadership().local()
+                && losses.mayInclude(
+                        replica.id(),
+                        highWatermark,
+                        replica.log().epochAt(highWatermark - 1).orElse(Integer.MAX_VALUE));
     }
 
     /**

@@ -22,7 +22,7 @@ import io.barnabas.storage.file.SimulatedDisk;
 public final class InjuredReplicas {
     private final CommittedRecords committed;
     private final Map<Replica, Injury> injured = new HashMap<>();
-    private final Set<Integer> injuredAtEnd = new HashSet<>();
+    private final Set<Replica> injuredAtEnd = new HashSet<>();
 
     private record Replica(int nodeId, PartitionId partition) {}
 
@@ -41,13 +41,19 @@ public final class InjuredReplicas {
         injured.put(replica(nodeId, id), new Injury(id, Math.max(endOffset, untouchedFrom(nodeId, id))));
     }
 
-    /** Notes that a fault has hit an active segment, so that its node may lose the end of a log. */
-    public void addEnd(int nodeId) {
-        injuredAtEnd.add(nodeId);
+    /** Notes that a fault has hit an active segment, so that this replica may lose its end. */
+    public void addEnd(int nodeId, TopicIdPartition id) {
+        injuredAtEnd.add(replica(nodeId, id));
     }
 
-    public boolean mayLackEnd(int nodeId) {
-        return injuredAtEnd.contains(nodeId);
+    /** Notes that all files of a replica are whole again. */
+    public void healed(int nodeId, TopicIdPartition id) {
+        injuredAtEnd.remove(replica(nodeId, id));
+    }
+
+    /** A registration cannot name partitions, so one short log costs its broker the eligibility for all (KIP-966). */
+    boolean mayLackEnd(int nodeId) {
+        return injuredAtEnd.stream().anyMatch(replica -> replica.nodeId == nodeId);
     }
 
     /** Other records will get the offsets from this one on. */

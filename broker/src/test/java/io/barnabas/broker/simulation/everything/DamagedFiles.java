@@ -3,7 +3,9 @@ package io.barnabas.broker.simulation.everything;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -13,7 +15,7 @@ import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.broker.simulation.machines.SimulatedMachine;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.storage.damage.WholeBatches.Extent;
-import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.segment.Segment;
 import io.barnabas.storage.segment.SegmentNames;
 
@@ -23,14 +25,15 @@ import io.barnabas.storage.segment.SegmentNames;
  */
 final class DamagedFiles {
     private static final long LOOK_MS = 250;
-    private static final int BLOCK_BYTES = 128;
     private static final List<String> ENDINGS =
             List.of(SegmentNames.LOG, SegmentNames.INDEX, SegmentNames.TIME_INDEX, SegmentNames.TXN_INDEX, ".snapshot");
 
     private final SimulatedCluster cluster;
     private final EventQueue events;
     private final Recipe recipe;
+    private final FileFaults faults;
     private final List<Injury> unhealed = new ArrayList<>();
+    private final IdentityHashMap<Injury, Runnable> copies = new IdentityHashMap<>();
 
     /** @param witnesses the other nodes that have these offsets on stable storage */
     private record Injury(SimulatedMachine machine, TopicIdPartition id, Extent extent, Set<Integer> witnesses) {
@@ -45,6 +48,7 @@ final class DamagedFiles {
         this.cluster = cluster;
         this.events = cluster.events();
         this.recipe = recipe;
+        this.faults = new FileFaults(events);
     }
 
     void plan() {
@@ -58,7 +62,19 @@ final class DamagedFiles {
     }
 
     private void look() {
-        unhealed.removeIf(this::isHealed);
+        for (var injury : unhealed.stream().filter(this::isHealed).toList()) {
+            unhealed.remove(injury);
+            if (cluster.has(injury.id.topicId())
+                    && unhealed.stream()
+                            .noneMatch(other -> other.id.equals(injury.id) && other.machine.equals(injury.machine))) {
+                cluster.committed().injured().healed(injury.machine.nodeId(), injury.id);
+            }
+        }
+        unhealed.stream()
+                .filter(injury -> !injury.machine.isUp())
+                .map(copies::remove)
+                .filter(Objects::nonNull)
+                .forEach(Runnable::run);
         if (!recipe.isOver() || !unhealed.isEmpty()) {
             events.afterMs(LOOK_MS, this::look);
         }
@@ -117,7 +133,9 @@ final class DamagedFiles {
             cluster.committed().injured().add(machine.nodeId(), injury.id, injury.extent.endOffset());
             var log = machine.node().partition(injury.id.topicPartition()).log();
             if (injury.extent.segment().equals(log.view().active())) {
-                cluster.committed().injured().addEnd(machine.nodeId());
+                cluster.committed().injured().addEnd(machine.nodeId(), injury.id);
+            } else if (events.chance(0.5)) {
+                keepCopy(injury, log);
             }
             unhealed.add(injury);
             recipe.arose(Ingredient.DAMAGED_FILES, injury.id);
@@ -126,6 +144,26 @@ final class DamagedFiles {
                 strikeSmallFile(machine, injury.extent.segment().log().path().getParent());
             }
         }
+    }
+
+    /** The operator puts the closed segment back if its node goes down before it has replaced the file. */
+    private void keepCopy(Injury injury, PartitionLog log) {
+        var machine = injury.machine;
+        var node = machine.node();
+        var segment = injury.extent.segment();
+        var file = segment.log().path();
+        var content = machine.disk().content(file).orElseThrow();
+        int truncations = log.truncations();
+        copies.put(injury, () -> {
+            if (machine.node().equals(node)
+                    && !log.isGone()
+                    && log.truncations() == truncations
+                    && log.view().segments().contains(segment)
+                    && machine.disk().exists(log.path())) {
+                events.log(machine + ": " + file + " is put back");
+                machine.disk().putBack(file, content);
+            }
+        });
     }
 
     /** Empty unless all other replicas have these offsets. */
@@ -175,7 +213,7 @@ final class DamagedFiles {
             files.forEach(disk::lose);
         } else {
             var file = events.chance(0.6) ? files.get(0) : events.oneOf(files);
-            events.log(machine + ": " + file + " " + strike(disk, file));
+            events.log(machine + ": " + file + " " + faults.strike(disk, file));
         }
     }
 
@@ -187,34 +225,7 @@ final class DamagedFiles {
                 ? disk.filesIn(log, ".snapshot")
                 : disk.filesIn(events.chance(0.5) ? log : log.getParent(), "-checkpoint");
         for (var file : hitsSnapshots || files.isEmpty() ? files : List.of(events.oneOf(files))) {
-            events.log(machine + ": " + file + " " + strike(disk, file));
-        }
-    }
-
-    private String strike(SimulatedDisk disk, Path file) {
-        var bytes = disk.content(file).orElseThrow();
-        int kind = bytes.length == 0 ? 0 : events.random().nextInt(6);
-        int position = kind == 0 ? 0 : events.random().nextInt(bytes.length);
-        switch (kind) {
-            case 0 -> {
-                disk.lose(file);
-                return "is deleted";
-            }
-            case 1 -> {
-                disk.cut(file, position);
-                return "is cut at " + position;
-            }
-            case 2 -> {
-                int start = position / BLOCK_BYTES * BLOCK_BYTES;
-                disk.overwrite(file, start, new byte[Math.min(BLOCK_BYTES, bytes.length - start)]);
-                return "has zeros from " + start;
-            }
-            default -> {
-                // One of the lowest bits makes another digit of a digit.
-                long change = events.chance(0.5) ? 1 << events.random().nextInt(3) : events.between(1, 255);
-                disk.overwrite(file, position, new byte[] {(byte) (bytes[position] ^ change)});
-                return "has another byte at " + position;
-            }
+            events.log(machine + ": " + file + " " + faults.strike(disk, file));
         }
     }
 }

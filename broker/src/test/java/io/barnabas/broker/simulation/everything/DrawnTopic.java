@@ -32,6 +32,10 @@ record DrawnTopic(String name, int partitions, int replicas, Map<String, String>
         if (events.chance(0.25)) {
             configs.put(events.chance(0.5) ? "flush.ms" : "flush.messages", Long.toString(events.between(5, 500)));
         }
+        if (events.chance(0.15)) {
+            // Unless all topics have the journal, this one shares its directory with some that have none.
+            configs.put("durability", "fsync");
+        }
         if (events.chance(0.1)) {
             configs.put("compression.type", events.oneOf(List.of("gzip", "lz4", "uncompressed")));
         }
