@@ -35,6 +35,7 @@ final class DamagePart implements BrokerPart {
                 logs,
                 partitions,
                 context.peers(),
+                new UncachedReads(environment.disk()),
                 threads,
                 timer,
                 context.telemetry(),

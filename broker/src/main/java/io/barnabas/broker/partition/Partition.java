@@ -56,6 +56,7 @@ public final class Partition {
     private volatile TieredReplica tier;
 
     private volatile Leadership leadership = Leadership.NONE;
+    private volatile boolean hasLostRecords;
     private volatile EpochLimit removalLimit = EpochLimit.NONE;
     private volatile int minInsyncReplicas;
 
@@ -120,21 +121,27 @@ public final class Partition {
         return done;
     }
 
-    /**
-     * Worker only, while nothing is staged. Operators delete the oldest segments to free space. That is accepted if the
-     * object store has their records, or if there is no other replica.
-     */
-    public void acceptMissingStart() throws StorageException {
-        long end = new DamagedSegments(log).endOfMissingStart();
-        boolean isAlone = leadership.replicas().size() == 1;
-        // A compacted log needs all its records on the disk, and would be emptied for a download.
-        boolean isAccepted = tierWithPointer() == null
-                ? isAlone
-                : deletableOf(end) >= end && (isAlone || !log.config().compact());
-        if (end > log.view().segment(0).baseOffset() && isAccepted) {
-            new DamagedSegments(log).dropMissingStart(clock.nowMs());
+    /** Any thread. Whether the object store serves the records below an offset, so that this disk need not have them. */
+    public boolean mayLeaveToStore(long offset) {
+        return tierWithPointer() != null && deletableOf(offset) >= offset;
+    }
+
+    /** Worker only, while nothing is staged. Lets the local log begin behind missing records; false if it already does. */
+    public boolean dropMissingStart(long endOffset) throws StorageException {
+        boolean hasMoved = new DamagedSegments(log).dropStart(endOffset, clock.nowMs());
+        if (hasMoved) {
             logStartMoved();
         }
+        return hasMoved;
+    }
+
+    /** Whether the last repair has found records that no source has. */
+    public boolean hasLostRecords() {
+        return hasLostRecords;
+    }
+
+    public void hasLostRecords(boolean hasAny) {
+        hasLostRecords = hasAny;
     }
 
     /** Worker only. Follows the other replicas, which have deleted the records that this one lacks. */

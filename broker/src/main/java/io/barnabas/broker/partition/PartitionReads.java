@@ -62,7 +62,8 @@ public final class PartitionReads {
 
     /** Clients give up at CORRUPT_MESSAGE, which is right only if nobody could repair the log. */
     public static ErrorCode errorForDamage(Partition partition) {
-        return partition.leadership().isReplicated() || partition.tier() != null
+        boolean awaitsRepair = !partition.log().view().damage().isEmpty() && !partition.hasLostRecords();
+        return awaitsRepair || partition.leadership().isReplicated() || partition.tier() != null
                 ? ErrorCode.KAFKA_STORAGE_ERROR
                 : ErrorCode.CORRUPT_MESSAGE;
     }

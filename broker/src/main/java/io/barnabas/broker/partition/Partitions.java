@@ -17,7 +17,6 @@ import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
@@ -294,9 +293,6 @@ public final class Partitions {
         var leadership = tier == null ? ordered : tier.admit(ordered);
         boolean led = partition.leadership().local();
         boolean newLeaderEpoch = partition.applyLeadership(leadership);
-        if (newLeaderEpoch && !partition.log().view().damage().isEmpty()) {
-            acceptMissingStart(partition);
-        }
         if (led && newLeaderEpoch) {
             listeners.forEach(listener -> listener.onNewEpoch(partition));
         } else if (newLeaderEpoch) {
@@ -308,15 +304,6 @@ public final class Partitions {
         replication.follow(partition);
         if (tier != null) {
             tier.remote().follow(tier);
-        }
-    }
-
-    /** Before the first client or coordinator reads, because the error for a lost range would stop it. */
-    private static void acceptMissingStart(Partition partition) {
-        try {
-            partition.acceptMissingStart();
-        } catch (StorageException e) {
-            LOG.debug("The repair of {} will try this again", partition, e);
         }
     }
 

@@ -1,13 +1,16 @@
 package io.barnabas.broker.partition;
 
 import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
+import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.log.TimestampOffset;
+import io.barnabas.storage.remote.UploadedLog;
 
 /** Connects the tiered replicas of this broker with the object store. No method waits for the store. Any thread. */
 public interface RemoteLogs {
@@ -22,6 +25,12 @@ public interface RemoteLogs {
 
     /** Empties a follower's log and restarts it at the tiered end, unless {@code isWanted}, on the worker, says no. */
     CompletionStage<Void> restartFollower(TieredReplica replica, BooleanSupplier isWanted);
+
+    /** The uploads that a pointer names. Their methods wait for the store, so they belong into {@link #call}. */
+    UploadedLog uploaded(TierPointer pointer);
+
+    /** Runs a task on a thread that may wait for the store. */
+    <T> CompletionStage<T> call(Callable<T> task);
 
     /** The offset itself, or a later one if the downloaded records show that there are none between them. */
     long afterGap(TieredReplica replica, long offset);

@@ -19,6 +19,8 @@ final class DamagedReplica {
     final Partition partition;
     /** Offsets in the segments that the next attempt reads through. */
     final Set<Long> suspects = new TreeSet<>();
+
+    final UnreadSegments unread = new UnreadSegments();
     /** For the next attempt. */
     final List<GiveUpOrder> orders = new ArrayList<>();
 
@@ -52,7 +54,7 @@ final class DamagedReplica {
     }
 
     boolean isWhole() {
-        return new DamagedSegments(partition.log()).isWhole();
+        return new DamagedSegments(partition.log()).isWhole() && unread.isEmpty();
     }
 
     boolean hidesProducers() {

@@ -29,6 +29,8 @@ final class LogCursor {
     /** Where the current log ended when its turn came, so that a busy one ends too; −1 before that. */
     private long endOffset = -1;
 
+    private boolean isUnread;
+
     private final AtomicLong readBytes = new AtomicLong();
     private final AtomicInteger unreadLogs = new AtomicInteger();
 
@@ -67,7 +69,7 @@ final class LogCursor {
         return readBytes.get();
     }
 
-    /** The logs whose directories have failed. */
+    /** The logs in which a read has failed. */
     int unreadLogs() {
         return unreadLogs.get();
     }
@@ -79,10 +81,12 @@ final class LogCursor {
         try {
             step = partition == null ? step : read(partition, maxBytes);
         } catch (StorageException e) {
-            unreadLogs.incrementAndGet();
+            isUnread = true;
             partition = null;
         }
         if (partition == null || offset >= endOffset) {
+            unreadLogs.addAndGet(isUnread ? 1 : 0);
+            isUnread = false;
             waiting.remove();
             offset = 0;
             endOffset = -1;
@@ -98,9 +102,12 @@ final class LogCursor {
         if (offset < endOffset) {
             offset = check.checkSome(offset, maxBytes);
         }
+        isUnread |= !check.unread().isEmpty();
         readBytes.addAndGet(check.readBytes());
         return new Step(
                 Math.max(MIN_STEP_BYTES, check.readBytes()),
-                check.hasFound() ? repairs.found(partition, check) : CompletableFuture.completedFuture(null));
+                check.hasFound() || !check.unread().isEmpty()
+                        ? repairs.found(partition, check)
+                        : CompletableFuture.completedFuture(null));
     }
 }

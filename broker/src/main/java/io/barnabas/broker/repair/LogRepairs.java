@@ -27,6 +27,7 @@ import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.file.UncachedReads;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.LogCheck;
 import io.barnabas.storage.runtime.Threads;
@@ -65,6 +66,7 @@ public final class LogRepairs implements AutoCloseable {
             LogStore logs,
             Partitions partitions,
             Peers peers,
+            UncachedReads uncached,
             Threads threads,
             Timer timer,
             Telemetry telemetry,
@@ -76,6 +78,7 @@ public final class LogRepairs implements AutoCloseable {
                 partitions,
                 peers,
                 this::post,
+                uncached,
                 telemetry.counter("barnabas_damage_found_total", "Damaged ranges that were found in the logs"),
                 telemetry.counter("barnabas_repair_bytes_total", "Bytes that repairs have copied from others"));
         this.timer = timer;
@@ -147,6 +150,7 @@ public final class LogRepairs implements AutoCloseable {
         return ReplicaRepair.mark(context, partition, check).thenRun(() -> {
             synchronized (this) {
                 var replica = suspect(partition, Set.of(), false);
+                replica.unread.add(check.unread(), partition.clock().steadyMs());
                 if (!replica.left.equals(replica.damage())) {
                     hurry(replica);
                 }
@@ -199,7 +203,7 @@ public final class LogRepairs implements AutoCloseable {
                                 partition,
                                 histories.get(partition.log().directory()),
                                 new LostRanges(orders, replica.last.lost()))
-                        .run(suspects, checksFiles);
+                        .run(suspects, checksFiles, replica.unread);
         var unused = attempt.exceptionally(failure -> failed(partition, CompletableFutures.unwrap(failure)))
                 .thenAcceptAsync(
                         outcome -> {
@@ -230,6 +234,7 @@ public final class LogRepairs implements AutoCloseable {
         }
         tellOfSetback(replica, outcome);
         replica.last = outcome;
+        replica.partition.hasLostRecords(!outcome.lost().isEmpty());
         replica.left = replica.damage();
         due.remove(replica);
         if (replica.orders.isEmpty()) {

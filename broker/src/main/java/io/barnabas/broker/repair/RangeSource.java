@@ -16,6 +16,11 @@ interface RangeSource {
     /** Whether its committed records are known to be those of the partition. */
     boolean isInSync();
 
+    /** Whether a read costs so much that it waits until all other sources have answered, and the disk has room. */
+    default boolean isLastResort(long offset) {
+        return false;
+    }
+
     /** Like {@code RangeReader.read}. The stage fails if the source cannot tell now. */
     CompletionStage<Answer> read(long fromOffset, long endOffset, long stableOffset);
 }

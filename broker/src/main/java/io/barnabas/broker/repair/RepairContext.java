@@ -5,12 +5,14 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.storage.file.UncachedReads;
 import io.barnabas.storage.store.LogStore;
 
 /**
  * What the repairs of a broker work with.
  *
  * @param thread runs one task at a time, which may wait for a disk
+ * @param uncached for that thread
  * @param found counts the damaged ranges
  * @param copiedBytes counts what repairs take from other replicas and the object store
  */
@@ -20,5 +22,6 @@ record RepairContext(
         Partitions partitions,
         Peers peers,
         Executor thread,
+        UncachedReads uncached,
         LongAdder found,
         LongAdder copiedBytes) {}

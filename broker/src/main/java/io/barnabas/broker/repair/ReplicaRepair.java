@@ -10,15 +10,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.damage.RepairState;
 import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.DamagedSegments;
+import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.JournalReader;
 import io.barnabas.storage.repair.LogCheck;
+import io.barnabas.storage.repair.MissingStart;
 import io.barnabas.storage.segment.SegmentNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,15 +86,29 @@ final class ReplicaRepair {
      * @param suspects offsets in the segments that are read through first
      * @param checksFiles false if nothing new has happened since the last attempt
      */
-    CompletionStage<Outcome> run(Set<Long> suspects, boolean checksFiles) {
-        return CompletableFuture.supplyAsync(() -> check(suspects, checksFiles), context.thread())
-                .thenCompose(check -> check.hasFound() ? mark(context, partition, check) : done())
+    CompletionStage<Outcome> run(Set<Long> suspects, boolean checksFiles, UnreadSegments unread) {
+        return CompletableFuture.supplyAsync(() -> check(suspects, checksFiles, unread), context.thread())
+                .thenCompose(this::mark)
+                .thenComposeAsync(marked -> unread.isEmpty() ? done() : mark(readAgain(unread)), context.thread())
                 .thenCompose(marked -> log.view().damage().isEmpty() ? done() : repair())
                 .thenCompose(repaired -> new DamagedSegments(log).isWhole() ? done() : resumeProducers())
                 .thenApplyAsync(repaired -> new Outcome(hasMended, lost, obstacle), context.thread());
     }
 
-    private LogCheck check(Set<Long> suspects, boolean checksFiles) {
+    private CompletionStage<Void> mark(LogCheck check) {
+        return check.hasFound() ? mark(context, partition, check) : done();
+    }
+
+    /** The page cache would hide a bad sector that the scan has met. */
+    private LogCheck readAgain(UnreadSegments unread) {
+        var check = new LogCheck(walks, Optional.of(context.uncached()));
+        onDisk(() -> unread.readAgain(check, partition.clock().steadyMs()));
+        hasMended |= unread.isEmpty() && !check.hasFound();
+        obstacle = unread.isEmpty() ? "" : "The disk fails to read some of its files, which may pass.";
+        return check;
+    }
+
+    private LogCheck check(Set<Long> suspects, boolean checksFiles, UnreadSegments unread) {
         var check = new LogCheck(walks, Optional.empty());
         var view = check.view();
         if (checksFiles) {
@@ -99,13 +118,59 @@ final class ReplicaRepair {
                 .map(offset -> view.extentAt(offset).segment().baseOffset())
                 .distinct()
                 .forEach(base -> onDisk(() -> check.checkSegment(base)));
+        unread.add(check.unread(), partition.clock().steadyMs());
         return check;
     }
 
     private CompletionStage<Void> repair() {
         return CompletableFuture.runAsync(() -> onDisk(log::listSegments), context.thread())
                 .thenCompose(saved -> partition.changeLog(this::prepare))
-                .thenComposeAsync(prepared -> rewriteAll(), context.thread());
+                .thenComposeAsync(prepared -> leaveStartToStore(), context.thread())
+                .thenComposeAsync(left -> rewriteAll(), context.thread())
+                .thenComposeAsync(rewritten -> giveUpLostStart(), context.thread());
+    }
+
+    /** Local retention would have deleted these segments too. */
+    private CompletionStage<Void> leaveStartToStore() {
+        return dropStart(hole -> partition.mayLeaveToStore(hole.endOffset())).thenAccept(dropped -> {});
+    }
+
+    /** Operators delete the oldest segments to free space. Unlike a hole, a raised start shows consumers what they miss. */
+    private CompletionStage<Void> giveUpLostStart() {
+        var tier = partition.tier();
+        // With uploads, the log begins in the store, and the first local segments leave a hole.
+        if (lost.isEmpty() || (tier != null && tier.pointer().exists())) {
+            return done();
+        }
+        return dropStart(LogDamage.NONE.with(lost)::includes)
+                .thenAcceptAsync(
+                        dropped -> {
+                            lost.removeIf(
+                                    range -> range.endOffset() <= log.view().localStartOffset());
+                            history.add(log.partition(), dropped, RepairState.GIVEN_UP);
+                        },
+                        context.thread());
+    }
+
+    /** Returns the holes that the local log now begins behind. */
+    private CompletionStage<List<DamagedRange>> dropStart(Predicate<DamagedRange> mayGo) {
+        int truncations = log.truncations();
+        var holes = new MissingStart(walks).holes().stream().takeWhile(mayGo).toList();
+        if (holes.isEmpty()) {
+            return CompletableFuture.completedFuture(holes);
+        }
+        long end = holes.get(holes.size() - 1).endOffset();
+        return partition.changeLog(() -> {
+            if (partition.log() != log || log.truncations() != truncations || !partition.dropMissingStart(end)) {
+                return List.of();
+            }
+            LOG.warn(
+                    "The segments of {} before offset {} are missing, so its log there begins at that offset",
+                    log,
+                    end);
+            hasMended = true;
+            return holes;
+        });
     }
 
     private CompletionStage<Void> resumeProducers() {
@@ -118,7 +183,6 @@ final class ReplicaRepair {
     private Void prepare() throws StorageException {
         if (partition.log() == log) {
             new DamagedSegments(log).rollIfDamaged(nowMs());
-            partition.acceptMissingStart();
         }
         return null;
     }
@@ -138,33 +202,37 @@ final class ReplicaRepair {
             obstacle = "It waits for the end of a compaction.";
             return done();
         }
+        var sources = sources();
         var all = done();
         for (long base : log.view().damage().ranges().stream()
                 .map(DamagedRange::segmentOffset)
                 .distinct()
                 .toList()) {
-            all = all.thenComposeAsync(before -> rewrite(base), context.thread());
+            all = all.thenComposeAsync(before -> rewrite(base, sources), context.thread());
         }
         return all.whenComplete((nothing, failure) -> rewritten.remove(log.partition()));
     }
 
-    private CompletionStage<Void> rewrite(long segmentOffset) {
-        return new SegmentRepair(partition, walks, segmentOffset, sources(), absent, losses, context.thread())
+    private CompletionStage<Void> rewrite(long segmentOffset, List<RangeSource> sources) {
+        return new SegmentRepair(partition, walks, segmentOffset, sources, absent, losses, context.thread())
                 .run()
                 .thenCompose(this::take);
     }
 
-    /** Those in sync come first, because they are the least likely to be down. */
+    /** What is asked after a segment's own file, in this order. Replicas in sync are the least likely to be down. */
     private List<RangeSource> sources() {
         var leadership = partition.leadership();
         var sources = new ArrayList<RangeSource>();
+        if (log.config().durability() == Durability.FSYNC) {
+            sources.add(new LocalSource("the journal", new JournalReader(log)::read));
+        }
         leadership.replicas().stream()
                 .filter(id -> id != context.brokerId())
                 .sorted(Comparator.comparing(id -> !leadership.isr().contains(id)))
                 .forEach(id -> sources.add(new ReplicaSource(context.peers(), partition, id)));
         var tier = partition.tier();
-        if (tier != null && !tier.pointer().outdated() && !log.mayHaveGaps()) {
-            sources.add(new StoreSource(tier, context.thread()));
+        if (tier != null && tier.pointer().exists() && !tier.pointer().outdated()) {
+            sources.add(new StoreSource(tier));
         }
         return sources;
     }

@@ -25,7 +25,7 @@ import io.barnabas.storage.repair.RangePiece;
 import io.barnabas.storage.repair.SegmentRewrite;
 
 /**
- * One attempt to repair one segment. It fills each hole piece by piece, from whichever source has the next offset, and
+ * One attempt to repair one segment. It fills each hole piece by piece, from the first source that has the next offset, and
  * keeps what it has gained even if a part stays missing. It runs on one thread, and waits for nothing but the disk.
  */
 final class SegmentRepair {
@@ -79,6 +79,7 @@ final class SegmentRepair {
         this.segmentOffset = segmentOffset;
         this.rewrite = new SegmentRewrite(walks, segmentOffset);
         this.sources = new ArrayList<>(sources);
+        this.sources.add(0, new LocalSource("its own file", rewrite::readOwnFile));
         this.absent = absent;
         this.losses = losses;
         this.thread = thread;
@@ -86,7 +87,10 @@ final class SegmentRepair {
     }
 
     CompletionStage<Result> run() {
-        guarded(this::fillNext);
+        then(partition.changeLog(new DamagedSegments(log)::neededWhenEmpty), rule -> {
+            rewrite.keepEmpty(rule);
+            fillNext();
+        });
         return done.whenComplete((result, failure) -> rewrite.close());
     }
 
@@ -117,7 +121,8 @@ final class SegmentRepair {
         }
 
         void ask(int index) throws IOException {
-            if (index == sources.size()) {
+            if (index == sources.size()
+                    || (!silent.isEmpty() && sources.get(index).isLastResort(hole.fromOffset()))) {
                 conclude();
             } else if (absent.containsKey(sources.get(index))) {
                 silent.put(sources.get(index), absent.get(sources.get(index)));
@@ -126,6 +131,9 @@ final class SegmentRepair {
                 ask(index + 1);
             } else {
                 var source = sources.get(index);
+                if (source.isLastResort(hole.fromOffset())) {
+                    rewrite.ensureRoom(0);
+                }
                 var answer = source.read(hole.fromOffset(), hole.endOffset(), rewrite.stableOffset())
                         .handle((found, failure) -> new Reply(found, failure));
                 then(answer, reply -> take(index, reply));
@@ -137,7 +145,7 @@ final class SegmentRepair {
             if (reply.failure != null) {
                 var failure = CompletableFutures.unwrap(reply.failure);
                 silent.put(source, failure.getMessage());
-                if (failure instanceof PeerException) {
+                if (failure instanceof PeerException || source.isLastResort(hole.fromOffset())) {
                     absent.put(source, failure.getMessage());
                 }
                 ask(index + 1);
@@ -152,8 +160,8 @@ final class SegmentRepair {
                 if (!usable.batches().hasRemaining()) {
                     noteIfGivenUp(hole.part(hole.fromOffset(), usable.endOffset()));
                 }
-                copiedBytes += usable.batches().remaining();
-                sources.add(0, sources.remove(index));
+                copiedBytes +=
+                        source instanceof LocalSource ? 0 : usable.batches().remaining();
                 goOnAt(usable.endOffset());
             } else {
                 note(piece, reply.answer.logStartOffset());
@@ -185,9 +193,15 @@ final class SegmentRepair {
                 givenUp.add(part);
             } else {
                 rewrite.leave(part);
-                lost.add(part);
+                addLost(part);
             }
             goOnAt(nextKnown);
+        }
+
+        /** A source that might have begun within a hole does not make two losses of it. */
+        private void addLost(DamagedRange part) {
+            boolean follows = !lost.isEmpty() && lost.get(lost.size() - 1).endOffset() == part.fromOffset();
+            lost.add(follows ? part.part(lost.remove(lost.size() - 1).fromOffset(), part.endOffset()) : part);
         }
 
         private void acceptGap(DamagedRange part) throws IOException {

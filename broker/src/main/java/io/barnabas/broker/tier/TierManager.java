@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -16,6 +17,7 @@ import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.broker.tier.TierCounts.TierCount;
 import io.barnabas.metadata.image.NewestBackup;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.tier.TierPointer;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.Throttle;
 import io.barnabas.storage.log.LogView;
@@ -23,6 +25,7 @@ import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.log.TimestampOffset;
 import io.barnabas.storage.remote.PartCache;
+import io.barnabas.storage.remote.UploadedLog;
 import io.barnabas.storage.runtime.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,6 +208,16 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
                     context.counts().add(TierCount.RESTART_REQUESTS, replica, 1);
                     context.counts().addIfFailed(TierCount.RESTART_ERRORS, replica, failure);
                 });
+    }
+
+    @Override
+    public UploadedLog uploaded(TierPointer pointer) {
+        return context.uploaded(pointer);
+    }
+
+    @Override
+    public <T> CompletionStage<T> call(Callable<T> task) {
+        return services.downloaders().call(task);
     }
 
     @Override

@@ -108,7 +108,11 @@ final class Cleaning {
 
     private Report clean() throws IOException, CleaningStoppedException {
         replacedOffsets = context.settings().newReplacedOffsets(plan.firstDirtyOffset());
-        latest = new DirtyKeys(plan, context, replacedOffsets).read();
+        try {
+            latest = new DirtyKeys(plan, context, replacedOffsets).read();
+        } catch (IOException e) {
+            throw readFailed(plan.firstDirtyOffset(), e);
+        }
         long endOffset = latest.latestOffset() + 1;
         producers = context.onOwner(log, log::lastRecords);
         filter = newFilter(transactions, limit);
@@ -241,9 +245,7 @@ final class Cleaning {
             write(group, cleaned);
         } catch (IOException e) {
             giveUp(cleaned);
-            throw e instanceof StorageException || hasChanged() || log.isDamage(e)
-                    ? e
-                    : log.directory().failUnlessFull("Cannot write compacted segments of " + log.partition(), e);
+            throw writeFailed(e);
         } catch (CleaningStoppedException | RuntimeException e) {
             giveUp(cleaned);
             throw e;
@@ -254,6 +256,20 @@ final class Cleaning {
         }
         replaced.addAll(group);
         log.forceDirectory();
+    }
+
+    private IOException readFailed(long offset, IOException failure) {
+        return isExplained(failure) ? failure : log.readFailed(offset, failure);
+    }
+
+    private IOException writeFailed(IOException failure) {
+        return isExplained(failure)
+                ? failure
+                : log.directory().failUnlessFull("Cannot write compacted segments of " + log.partition(), failure);
+    }
+
+    private boolean isExplained(IOException failure) {
+        return failure instanceof StorageException || hasChanged() || log.isDamage(failure);
     }
 
     private boolean swap(List<Segment> group, Segment cleaned) throws StorageException {
@@ -308,12 +324,23 @@ final class Cleaning {
 
     private void scan(List<Segment> group, CleanedTransactions known, CheckedBatches.Reader reader)
             throws IOException, CleaningStoppedException {
+        CheckedBatches.Reader writing = batch -> {
+            try {
+                return reader.take(batch);
+            } catch (IOException e) {
+                throw writeFailed(e);
+            }
+        };
         for (int i = 0; i < group.size(); i++) {
             var segment = group.get(i);
-            long end = i + 1 < group.size() ? group.get(i + 1).baseOffset() : segment.readNextOffset();
-            known.expect(DirtyKeys.aborted(plan, segment.baseOffset(), end));
-            if (!CheckedBatches.read(segment, 0, context, reader)) {
-                return;
+            try {
+                long end = i + 1 < group.size() ? group.get(i + 1).baseOffset() : segment.readNextOffset();
+                known.expect(DirtyKeys.aborted(plan, segment.baseOffset(), end));
+                if (!CheckedBatches.read(segment, 0, context, writing)) {
+                    return;
+                }
+            } catch (IOException e) {
+                throw readFailed(segment.baseOffset(), e);
             }
         }
     }

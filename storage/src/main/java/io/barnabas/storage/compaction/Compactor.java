@@ -217,10 +217,14 @@ public final class Compactor {
     }
 
     private void putOff(PartitionLog log, StorageException cause) {
-        failures.put(log, new CompactionFailure(true, cause.getMessage(), clock.nowMs() + RETRY_WITHOUT_SPACE_MS));
+        boolean lacksSpace = !(cause.getCause() instanceof IOException failure)
+                || log.directory().isFullOrOutOfDescriptors(failure);
+        failures.put(
+                log, new CompactionFailure(lacksSpace, cause.getMessage(), clock.nowMs() + RETRY_WITHOUT_SPACE_MS));
         LOG.warn(
-                "{} cannot be compacted for lack of space; the next attempt is in a minute: {}",
+                "{} cannot be compacted{}; the next attempt is in a minute: {}",
                 log.partition(),
+                lacksSpace ? " for lack of space" : "",
                 cause.getMessage());
     }
 

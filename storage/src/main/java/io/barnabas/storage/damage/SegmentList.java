@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -22,8 +25,9 @@ import io.barnabas.storage.segment.SegmentNames;
  * the offsets is normal in many logs, so only this list can tell that a file is missing.
  *
  * @param segments oldest first
+ * @param beforeDamage by the base offsets of the damaged segments
  */
-public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
+public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Long, WholeSegment> beforeDamage) {
     public static final SegmentList EMPTY = new SegmentList(List.of(), LogDamage.NONE);
     public static final String FILE = OwnFile.SEGMENT_LIST.fileName();
 
@@ -39,6 +43,10 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
     private static final int FIELDS = 5;
     private static final String SEGMENT = "segment";
     private static final String CHECKSUM = "checksum";
+
+    public SegmentList(List<ListedSegment> segments, LogDamage damage) {
+        this(segments, damage, Map.of());
+    }
 
     /**
      * One segment.
@@ -97,18 +105,21 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
         }
         var segments = new ArrayList<ListedSegment>();
         var ranges = new ArrayList<DamagedRange>();
+        var beforeDamage = new HashMap<Long, WholeSegment>();
         for (var fields : lines.subList(0, last)) {
             long base = CheckpointText.number(file, fields[1]);
             long first = CheckpointText.number(file, fields[2]);
             long second = CheckpointText.number(file, fields[3]);
-            if (fields[0].equals(SEGMENT)) {
+            if (fields[0].equals(SEGMENT) && base < 0) {
+                beforeDamage.put(~base, new WholeSegment(second, CheckpointText.number(file, fields[4])));
+            } else if (fields[0].equals(SEGMENT)) {
                 segments.add(new ListedSegment(base, first, second, CheckpointText.number(file, fields[4])));
             } else {
                 var cause = DamageCause.withId(fields[4]).orElse(DamageCause.CHANGED_BYTES);
                 ranges.add(new DamagedRange(base, first, second, DamagedRange.NO_POSITION, cause));
             }
         }
-        return new SegmentList(List.copyOf(segments), LogDamage.NONE.with(ranges));
+        return new SegmentList(List.copyOf(segments), LogDamage.NONE.with(ranges), Map.copyOf(beforeDamage));
     }
 
     /** Replaces the file, durably. A list with damage gets a {@link DowngradeBar} first. */
@@ -117,6 +128,10 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage) {
             DowngradeBar.put(disk, directory);
         }
         var lines = new ArrayList<String>();
+        // Release 0.6.0 takes an unknown kind of line for damage, but ignores a growing segment that does not exist.
+        new TreeMap<>(beforeDamage)
+                .forEach((base, whole) -> lines.add(
+                        line(SEGMENT, ~base, GROWING, whole.sizeBytes(), Long.toString(whole.compactionReach()))));
         for (var each : segments) {
             lines.add(line(SEGMENT, each.baseOffset, each.sizeBytes, each.aborts, Long.toString(each.abortsChecksum)));
         }

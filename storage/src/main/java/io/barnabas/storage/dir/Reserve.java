@@ -125,6 +125,16 @@ public final class Reserve {
         return roomAbove(keptBytes -> limitBytes(refusesClients() ? keptBytes / 2 : keptBytes, false));
     }
 
+    /**
+     * How many bytes a repair may write that makes a log larger by so many. An operator may have deleted the segments to get
+     * space. So above the reserve it leaves the reserve again, or ten times the growth, but at most a tenth of the disk.
+     */
+    public long roomToGrow(long growthBytes) throws IOException {
+        long tenthBytes = directory.disk().totalBytes(directory.path()) / 10;
+        return roomAbove(
+                keptBytes -> limitBytes(keptBytes, true) + Math.min(tenthBytes, Math.max(keptBytes, 10 * growthBytes)));
+    }
+
     private long roomAbove(LongUnaryOperator partOfReserve) {
         try {
             long freeBytes = directory.disk().usableBytes(directory.path()) - unwrittenBytes.get();

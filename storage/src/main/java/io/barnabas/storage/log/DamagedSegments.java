@@ -2,26 +2,27 @@ package io.barnabas.storage.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.SegmentList;
+import io.barnabas.storage.damage.WholeSegment;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.ProducerRebuild;
 import io.barnabas.storage.segment.Segment;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Marks segments of a log as damaged, and puts repaired ones in their place. Only the log's owner uses this class, while
  * nothing is staged.
  */
 public final class DamagedSegments {
-    private static final Logger LOG = LoggerFactory.getLogger(DamagedSegments.class);
-
     private final PartitionLog owner;
     private final LogState log;
 
@@ -45,11 +46,62 @@ public final class DamagedSegments {
                         .toList();
         var news = found.stream().filter(range -> !log.damage.includes(range)).toList();
         if (!found.isEmpty()) {
+            var earlier = log.damage;
             log.takeDamage(log.damage.with(found));
+            remember(
+                    log,
+                    base -> earlier.inSegment(base).isEmpty()
+                                    || base == log.chain.active().baseOffset()
+                            ? new WholeSegment(log.view.extentAt(base).sizeBytes(), log.compactionReach)
+                            : log.beforeDamage.get(base));
             log.publish();
             log.segmentList.markStale();
         }
         return news;
+    }
+
+    /** @param stored what a start has found in the log's list; null if that is not to be trusted */
+    static void recall(LogState log, SegmentList stored) {
+        if (log.damage.isEmpty()) {
+            return;
+        }
+        var known = new HashMap<Long, WholeSegment>();
+        if (stored != null) {
+            stored.segments().stream()
+                    .filter(each -> each.sizeBytes() > 0
+                            && stored.damage().inSegment(each.baseOffset()).isEmpty())
+                    .forEach(each ->
+                            known.put(each.baseOffset(), new WholeSegment(each.sizeBytes(), log.compactionReach)));
+            known.putAll(stored.beforeDamage());
+        }
+        remember(log, base -> known.getOrDefault(base, new WholeSegment(0, log.compactionReach)));
+        for (var whole : log.beforeDamage.values()) {
+            log.compactionReach = Math.max(log.compactionReach, whole.compactionReach());
+        }
+    }
+
+    private static void remember(LogState log, Function<Long, WholeSegment> byBaseOffset) {
+        var all = new HashMap<Long, WholeSegment>();
+        log.damage.ranges().forEach(range -> all.computeIfAbsent(range.segmentOffset(), byBaseOffset));
+        log.beforeDamage = Map.copyOf(all);
+    }
+
+    /** The size that a damaged segment had when it was whole; 0 if that is not known. Any thread. */
+    public long wholeBytes(long segmentOffset) {
+        var whole = log.beforeDamage.get(segmentOffset);
+        return whole == null ? 0 : whole.sizeBytes();
+    }
+
+    /** Tells the batches that a compaction keeps even without records. Any thread may then use the result. */
+    public Predicate<RecordBatch> neededWhenEmpty() {
+        if (!log.mayHaveGaps() || hidesProducers()) {
+            return batch -> true;
+        }
+        var producers = owner.lastRecords();
+        long highWatermark = log.highWatermark;
+        return batch -> batch.nextOffset() >= highWatermark
+                || (producers.containsKey(batch.producerId())
+                        && producers.get(batch.producerId()).lastDataOffset() == batch.lastOffset());
     }
 
     private boolean isUnchanged(Segment segment, int truncationsBefore) {
@@ -161,6 +213,7 @@ public final class DamagedSegments {
                     .without(range -> range.segmentOffset() == old.baseOffset())
                     .with(left);
             boolean isSwapped = new CompactedSegments(log).swap(List.of(old), repaired, damage, nowMs);
+            remember(log, log.beforeDamage::get);
             ProducerRebuild.findEarlierBatches(log.producers, log.producerSource(log.chain.nextOffset()));
             return isSwapped;
         } finally {
@@ -168,23 +221,13 @@ public final class DamagedSegments {
         }
     }
 
-    /** Where the first segments end that are missing; the start of the first one if it is not. */
-    public long endOfMissingStart() {
-        long end = log.chain.firstOffset();
-        for (var range : log.damage.ranges()) {
-            if (range.cause() == DamageCause.MISSING_FILE
-                    && range.fromOffset() <= Math.max(end, log.localStartOffset)) {
-                end = Math.max(end, range.endOffset());
-            }
-        }
-        return end;
-    }
-
-    /** Lets this disk's part of the log begin behind these segments. */
-    public void dropMissingStart(long nowMs) throws StorageException {
-        long end = endOfMissingStart();
-        LOG.warn("The segments of {} before offset {} are missing, so its log there begins at that offset", owner, end);
-        owner.advanceHighWatermark(end);
-        owner.deleteSegmentsUpTo(end, nowMs);
+    /** Lets this disk's part of the log begin at an offset. Returns whether its start has moved. */
+    public boolean dropStart(long endOffset, long nowMs) throws StorageException {
+        long before = log.localStartOffset;
+        // After a kill, the checkpoint of the high watermark may lie within the missing records.
+        owner.advanceHighWatermark(endOffset);
+        owner.deleteSegmentsUpTo(endOffset, nowMs);
+        owner.advanceLogStart(endOffset);
+        return log.localStartOffset > before;
     }
 }

@@ -3,12 +3,14 @@ package io.barnabas.storage.log;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.damage.LogDamage;
+import io.barnabas.storage.damage.WholeSegment;
 import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
@@ -99,6 +101,8 @@ final class LogState {
 
     long highWatermark;
     LogDamage damage;
+    /** By the base offsets of the damaged segments. */
+    volatile Map<Long, WholeSegment> beforeDamage = Map.of();
 
     /** @param onStableStorage whether the partition's directory is known to survive a power loss */
     LogState(
@@ -130,6 +134,7 @@ final class LogState {
                 context, epochs, topicId, loaded.recoveryPoint(), chain.active().baseOffset(), onStableStorage, nowMs);
         this.recoveryCheckpoint = new RecoveryCheckpoint(flusher, loaded.recoveryPoint());
         takeDamage(loaded.damage());
+        DamagedSegments.recall(this, loaded.listed());
         updateView();
         this.segmentList = new SegmentListFile(this, loaded.listed());
         scheduleFlush();

@@ -418,7 +418,7 @@ public final class PartitionLog {
                 suspect(offset);
                 throw new CorruptRecordsException("Cannot read " + partition() + ": " + failure, failure);
             }
-            throw directory().failUnlessOutOfDescriptors("Cannot read " + partition(), failure);
+            throw readFailed(offset, failure);
         }
         Thread.yield();
     }
@@ -441,6 +441,18 @@ public final class PartitionLog {
     /** Asks for a check of the segment with an offset, see {@link SuspectLogs}. Thread-safe. */
     public void suspect(long offset) {
         directory().suspects().add(partition(), offset);
+    }
+
+    /**
+     * Returns the exception for a read that the disk has refused. It has changed nothing, and the error may pass. So the
+     * directory stays online, and a check reads the segment of the offset again.
+     */
+    public StorageException readFailed(long offset, IOException failure) {
+        if (!FileDamage.mayPass(failure)) {
+            return directory().failUnlessOutOfDescriptors("Cannot read " + partition(), failure);
+        }
+        suspect(offset);
+        return new StorageException("Cannot read " + this + ": " + failure.getMessage(), failure);
     }
 
     /** The aborted transactions with records between two offsets, in the order of their markers. Thread-safe. */

@@ -3,6 +3,7 @@ package io.barnabas.storage.log;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.storage.damage.DowngradeBar;
@@ -119,7 +120,7 @@ final class SegmentListFile {
             }
         }
         var disk = log.context.disk();
-        if (!tryToWrite(new SegmentList(kept, now.damage()))) {
+        if (!tryToWrite(new SegmentList(kept, now.damage(), now.beforeDamage()))) {
             // This needs no space, and a deletion is what frees some.
             disk.delete(log.context.path().resolve(SegmentList.SEAL));
             disk.forceDirectory(log.context.path());
@@ -226,7 +227,7 @@ final class SegmentListFile {
         }
     }
 
-    private static SegmentList listOf(LogView view, long endOffset, boolean withActive) {
+    private SegmentList listOf(LogView view, long endOffset, boolean withActive) {
         var segments = new ArrayList<ListedSegment>(0);
         for (int i = 0; i + 1 < view.segmentCount() && view.endOffset(i) <= endOffset; i++) {
             segments.add(ListedSegment.of(view.segment(i), view.sizeBytes(i)));
@@ -234,6 +235,6 @@ final class SegmentListFile {
         if (withActive && !view.active().transactionIndex().isEmpty()) {
             segments.add(ListedSegment.of(view.active(), SegmentList.GROWING));
         }
-        return new SegmentList(segments, view.damage());
+        return new SegmentList(segments, view.damage(), view.damage().isEmpty() ? Map.of() : log.beforeDamage);
     }
 }

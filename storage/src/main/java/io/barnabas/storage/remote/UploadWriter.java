@@ -168,6 +168,9 @@ public final class UploadWriter {
                 offset < Math.min(nextOffset, check.view().logEndOffset()); ) {
             offset = Math.max(offset + 1, check.checkSome(offset, sizeBytes));
         }
+        if (!check.unread().isEmpty()) {
+            throw log.readFailed(fromOffset, new IOException("the disk has refused a read"));
+        }
         if (check.hasFoundBetween(fromOffset, nextOffset)) {
             log.suspect(fromOffset);
             throw new CorruptRecordsException("a batch has a changed offset or leader epoch");

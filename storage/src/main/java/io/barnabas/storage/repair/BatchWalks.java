@@ -6,6 +6,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.damage.WholeBatches;
@@ -14,6 +15,7 @@ import io.barnabas.storage.file.DescriptorShortage;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.UncachedReads;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.segment.Segment;
 
 /**
  * Opens the segments of one log for {@link WholeBatches}.
@@ -29,23 +31,24 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
         }
     }
 
-    /** A file that is missing reads as an empty one. */
+    /** A file that is missing reads as an empty one, and a bad sector as zeros. */
     Walk open(Extent extent) throws IOException {
-        return open(extent, Optional.empty());
+        return open(extent, Optional.empty(), this::blamesFile);
     }
 
-    Walk open(Extent extent, Optional<UncachedReads> uncached) throws IOException {
+    /** @param isBadSector whether a failed read gives zeros, in place of its exception */
+    Walk open(Extent extent, Optional<UncachedReads> uncached, Predicate<IOException> isBadSector) throws IOException {
         var file = extent.segment().log();
-        WholeBatches.EpochRule epochs = checksEpochs ? this::matches : WholeBatches.EpochRule.ANY;
+        var epochs = epochs();
         try {
             var channel = file.acquire();
             try {
-                long fileBytes = readableBytes(channel);
+                long fileBytes = readableBytes(channel, isBadSector);
                 var direct = uncached.flatMap(
                         reads -> reads.open(file, log.directory().directReadBlocks()));
                 WholeBatches.Reads reads = direct.isPresent() ? direct.get()::read : channel::read;
                 return new Walk(
-                        new WholeBatches(extent, new SectorReads(reads, this::blamesFile), fileBytes, epochs), () -> {
+                        new WholeBatches(extent, new SectorReads(reads, isBadSector), fileBytes, epochs), () -> {
                             file.release();
                             if (direct.isPresent()) {
                                 direct.get().close();
@@ -55,19 +58,52 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
                 file.release();
                 throw e;
             }
-        } catch (NoSuchFileException e) {
-            if (!log.isDamage(e)) {
+        } catch (IOException e) {
+            if (!log.isDamage(e) && !isBadSector.test(e)) {
                 throw e;
             }
             return new Walk(new WholeBatches(extent, (target, position) -> -1, 0, epochs), () -> {});
         }
     }
 
-    private long readableBytes(FileChannel channel) throws IOException {
+    WholeBatches.EpochRule epochs() {
+        return checksEpochs ? this::matches : WholeBatches.EpochRule.ANY;
+    }
+
+    /** The size of the file that has the name of a segment now; 0 if there is none. */
+    long fileBytes(Segment segment) throws IOException {
+        try {
+            return log.directory().disk().sizeBytes(segment.log().path());
+        } catch (NoSuchFileException e) {
+            if (log.isDamage(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    /** The size of the file that readers of a segment see, which may have lost its name; 0 if they can see none. */
+    long openBytes(Segment segment) throws IOException {
+        try {
+            var channel = segment.log().acquire();
+            try {
+                return channel.size();
+            } finally {
+                segment.log().release();
+            }
+        } catch (IOException e) {
+            if (log.isDamage(e) || blamesFile(e)) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
+    private static long readableBytes(FileChannel channel, Predicate<IOException> isBadSector) throws IOException {
         try {
             return channel.size();
         } catch (IOException e) {
-            if (blamesFile(e)) {
+            if (isBadSector.test(e)) {
                 return 0;
             }
             throw e;

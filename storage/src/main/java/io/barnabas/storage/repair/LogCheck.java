@@ -6,10 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.damage.DamagedRange;
+import io.barnabas.storage.damage.FileDamage;
 import io.barnabas.storage.damage.WholeBatches.Extent;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.file.UncachedReads;
@@ -29,7 +32,10 @@ public final class LogCheck {
     private final int truncations;
     private final LogView view;
     private final Map<Segment, List<DamagedRange>> found = new LinkedHashMap<>();
+    private final Set<Long> unread = new TreeSet<>();
     private long readBytes;
+    /** Whether a read error counts as damage, or else as a failure of the disk. */
+    private boolean believesErrors;
 
     /**
      * Takes the view of the log that it will check.
@@ -57,6 +63,11 @@ public final class LogCheck {
         return !found.isEmpty();
     }
 
+    /** The base offsets of the segments in which a read has failed. That may pass, so it is no damage yet. */
+    public Set<Long> unread() {
+        return unread;
+    }
+
     public boolean hasFoundBetween(long fromOffset, long endOffset) {
         return found.values().stream().flatMap(List::stream).anyMatch(range -> range.overlaps(fromOffset, endOffset));
     }
@@ -65,14 +76,47 @@ public final class LogCheck {
     public void checkFiles() throws StorageException {
         for (var segment : view.segments()) {
             var extent = view.extentAt(segment.baseOffset());
-            guarded(() -> checkFiles(extent));
+            guarded(extent, () -> checkFiles(extent));
         }
     }
 
     /** Reads the whole segment that has an offset. */
     public void checkSegment(long offset) throws StorageException {
         var extent = view.extentAt(offset);
-        guarded(() -> checkBatches(extent));
+        guarded(extent, () -> {
+            checkBatches(extent);
+            readIndexes(extent.segment());
+        });
+    }
+
+    /**
+     * Reads all files of a segment that was {@link #unread}.
+     *
+     * @param hasLasted whether its reads have failed for so long that another error is believed
+     */
+    public void checkAgain(long offset, boolean hasLasted) throws StorageException {
+        var extent = view.extentAt(offset);
+        believesErrors = hasLasted;
+        try {
+            guarded(extent, () -> checkFiles(extent));
+            checkSegment(offset);
+        } finally {
+            believesErrors = false;
+        }
+    }
+
+    /** A bad sector in an index fails only the few lookups that need it. */
+    private void readIndexes(Segment segment) throws IOException {
+        for (var file :
+                List.of(segment.offsetIndex().file(), segment.timeIndex().file())) {
+            if (file.exists() && cannotRead(() -> log.directory().disk().readAll(file.path()))) {
+                add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.INDEX));
+            }
+        }
+    }
+
+    private boolean isBadSector(IOException failure) {
+        return believesErrors && walks.blamesFile(failure);
     }
 
     /**
@@ -83,9 +127,10 @@ public final class LogCheck {
     public long checkSome(long offset, int maxBytes) throws StorageException {
         var extent = view.extentAt(offset);
         var next = new long[] {extent.endOffset()};
-        guarded(() -> {
+        guarded(extent, () -> {
             if (offset <= extent.segment().baseOffset()) {
                 checkFiles(extent);
+                readIndexes(extent.segment());
             }
             next[0] = walk(extent, offset, maxBytes);
         });
@@ -96,7 +141,7 @@ public final class LogCheck {
         if (extent.sizeBytes() == 0) {
             return extent.endOffset();
         }
-        try (var walk = walks.open(extent, uncached)) {
+        try (var walk = walks.open(extent, uncached, this::isBadSector)) {
             var batches = walk.batches().near(offset);
             int start = batches.nextPosition();
             boolean hasMore = batches.next();
@@ -123,7 +168,7 @@ public final class LogCheck {
             return;
         }
         var segment = extent.segment();
-        try (var walk = walks.open(extent, uncached)) {
+        try (var walk = walks.open(extent, uncached, this::isBadSector)) {
             while (walk.batches().next()) {}
             readBytes += walk.batches().nextPosition();
             boolean isMissing = !segment.log().exists();
@@ -205,7 +250,7 @@ public final class LogCheck {
         try {
             return fails(step);
         } catch (IOException e) {
-            if (walks.blamesFile(e)) {
+            if (isBadSector(e)) {
                 return true;
             }
             throw e;
@@ -213,13 +258,16 @@ public final class LogCheck {
     }
 
     /** A file that is cut during the check is found by the next one. */
-    private void guarded(Step step) throws StorageException {
+    private void guarded(Extent extent, Step step) throws StorageException {
         log.directory().ensureOnline();
         try {
             fails(step);
         } catch (IOException e) {
             if (!log.isGone() && log.truncations() == truncations && view.sameFiles(log.view())) {
-                throw log.directory().failUnlessOutOfDescriptors("Cannot check " + log.partition(), e);
+                if (believesErrors || !FileDamage.mayPass(e)) {
+                    throw log.directory().failUnlessOutOfDescriptors("Cannot check " + log.partition(), e);
+                }
+                unread.add(extent.segment().baseOffset());
             }
         }
     }

@@ -94,7 +94,7 @@ public record RangeReader(BatchWalks walks) {
                 log.suspect(fromOffset);
                 throw new CorruptRecordsException("its file cannot be read: " + e, e);
             }
-            throw log.directory().failUnlessOutOfDescriptors("Cannot read " + log.partition(), e);
+            throw log.readFailed(fromOffset, e);
         }
     }
 
@@ -124,7 +124,7 @@ public record RangeReader(BatchWalks walks) {
         return new RangePiece(fromOffset, next, ByteBuffer.wrap(out.toByteArray()), view.highWatermark());
     }
 
-    /** An aborted batch stays as an empty one, as in a compaction, because it may be the last of its producer. */
+    /** An aborted batch stays as an empty one. Only the damaged replica knows whether it needs that. */
     public static RangePiece withoutAborted(RangePiece piece, List<AbortedTransaction> aborted) {
         var byProducer = aborted.stream().collect(Collectors.groupingBy(AbortedTransaction::producerId));
         var out = new ByteArrayOutputStream();
@@ -143,7 +143,8 @@ public record RangeReader(BatchWalks walks) {
                                 each.firstOffset() <= batch.baseOffset() && batch.baseOffset() < each.lastOffset());
     }
 
-    private static void write(ByteBuffer bytes, ByteArrayOutputStream out) {
+    /** Leaves the buffer as it is. */
+    public static void write(ByteBuffer bytes, ByteArrayOutputStream out) {
         var copy = new byte[bytes.remaining()];
         bytes.duplicate().get(copy);
         out.writeBytes(copy);

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.CorruptRecordsException;
@@ -43,12 +44,19 @@ public final class SegmentRewrite implements AutoCloseable {
     private final int truncations;
     private final LogView view;
     private final Extent extent;
+    private final long wholeBytes;
+    /** The size of the old file when this began; −1 before it is asked for. */
+    private long fileBytes = -1;
+
     private final List<DamagedRange> damage;
     private final List<DamagedRange> left = new ArrayList<>();
     private final List<EpochStart> missedEpochs = new ArrayList<>();
 
     /** The entries of the old transaction index that the new segment has not reached. */
     private final ArrayDeque<AbortedTransaction> aborts = new ArrayDeque<>();
+
+    /** Null until it is read. */
+    private OwnFileReader ownFile;
 
     // Null until there is something to write.
     private BatchWalks.Walk own;
@@ -59,6 +67,7 @@ public final class SegmentRewrite implements AutoCloseable {
     /** Whether the current batch of {@link #own} is still to be written. */
     private boolean hasOwn;
 
+    private Predicate<RecordBatch> keepsEmpty = batch -> true;
     private long nextOffset;
     private boolean hasAcceptedGap;
     private boolean isInstalled;
@@ -69,6 +78,7 @@ public final class SegmentRewrite implements AutoCloseable {
         this.truncations = log.truncations();
         this.view = log.view();
         this.extent = view.extentAt(segmentOffset);
+        this.wholeBytes = new DamagedSegments(log).wholeBytes(segmentOffset);
         this.nextOffset = extent.segment().baseOffset();
         this.damage =
                 extent.segment() == view.active() ? List.of() : view.damage().inSegment(segmentOffset);
@@ -85,6 +95,63 @@ public final class SegmentRewrite implements AutoCloseable {
                 .map(range -> range.part(Math.max(range.fromOffset(), view.localStartOffset()), range.endOffset()))
                 .filter(range -> !range.isEmpty())
                 .toList();
+    }
+
+    /** Reads damaged offsets, in ascending order, from the file that has the segment's name now. */
+    public RangePiece readOwnFile(long fromOffset, long endOffset) throws IOException {
+        if (ownFile == null) {
+            boolean hasBadBytes = hasBadBytes();
+            // Only a check may decide that a read error has lasted.
+            ownFile = new OwnFileReader(
+                    walks,
+                    new Extent(extent.segment(), fileBytes(), extent.endOffset()),
+                    wholeBytes,
+                    failure -> hasBadBytes && walks.blamesFile(failure));
+        }
+        return ownFile.read(fromOffset, endOffset);
+    }
+
+    private boolean hasBadBytes() {
+        return damage.stream().anyMatch(range -> range.position() != DamagedRange.NO_POSITION);
+    }
+
+    private long fileBytes() throws StorageException {
+        if (fileBytes < 0) {
+            fileBytes = presentBytes();
+        }
+        return fileBytes;
+    }
+
+    private long presentBytes() throws StorageException {
+        return reading(() -> {
+            try {
+                return walks.fileBytes(extent.segment());
+            } catch (IOException e) {
+                if (hasBadBytes() && walks.blamesFile(e)) {
+                    return extent.sizeBytes();
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** Throws unless the disk stays usable with the whole new segment, which has at least so many further bytes. */
+    public void ensureRoom(long furtherBytes) throws StorageException {
+        long writtenBytes = repaired == null ? 0 : repaired.sizeBytes();
+        ensureRoom(Math.max(wholeBytes, writtenBytes + furtherBytes), writtenBytes);
+    }
+
+    private void ensureRoom(long sizeBytes, long writtenBytes) throws StorageException {
+        var reserve = log.directory().reserve();
+        long growthBytes = sizeBytes - fileBytes();
+        // On a full disk, the compaction that frees it may wait for this repair.
+        long roomBytes = growthBytes > 0
+                ? reading(() -> reserve.roomToGrow(growthBytes))
+                : reserve.refusesClients() ? reserve.roomToCompact() : reserve.roomToCopy();
+        long missingBytes = sizeBytes - writtenBytes - roomBytes;
+        if (missingBytes > 0) {
+            throw new StorageException("The disk lacks " + missingBytes + " bytes for the new segment", null);
+        }
     }
 
     /** The argument for {@link RangeReader#read}. */
@@ -131,15 +198,27 @@ public final class SegmentRewrite implements AutoCloseable {
         return epoch == known || (batch.nextOffset() <= highWatermark && (known < 0 || epoch < 0 || mayBeMissed));
     }
 
+    /** Says which empty batches of the pieces stay. Some old clients fail at a response that has only such batches. */
+    public void keepEmpty(Predicate<RecordBatch> isNeeded) {
+        keepsEmpty = isNeeded;
+    }
+
     /** Takes the result of {@link #usable}. Pieces and the calls of {@link #leave} must come in the order of their offsets. */
     public void add(RangePiece piece) throws StorageException {
+        if (piece.batches().hasRemaining()) {
+            ensureRoom(piece.batches().remaining());
+        }
         writing(() -> {
             var batches = new RecordBatches(piece.batches().duplicate());
             var first = batches.iterator();
             copyOwnBelow(
                     Math.min(piece.fromOffset(), first.hasNext() ? first.next().baseOffset() : Long.MAX_VALUE));
             for (var batch : batches) {
-                append(batch);
+                if (batch.count() > 0 || keepsEmpty.test(batch)) {
+                    append(batch);
+                } else {
+                    noteEpoch(batch);
+                }
             }
             while (hasOwn && own.batches().baseOffset() < piece.endOffset()) {
                 hasOwn = nextOwn();
@@ -208,6 +287,9 @@ public final class SegmentRewrite implements AutoCloseable {
             writer.finish(old.exists() ? Math.min(nowMs, old.lastModifiedMs()) : nowMs);
             prepareStray();
         });
+        if (presentBytes() != fileBytes) {
+            throw new CorruptRecordsException("somebody is changing the file");
+        }
         return true;
     }
 
@@ -217,7 +299,7 @@ public final class SegmentRewrite implements AutoCloseable {
             var segments =
                     new ArrayList<>(view.segments().subList(0, view.segments().indexOf(old)));
             segments.add(repaired);
-            var damaged = ProducerRebuild.fillLastIndex(earlier.get(), segments, extent.endOffset());
+            var damaged = reading(() -> ProducerRebuild.fillLastIndex(earlier.get(), segments, extent.endOffset()));
             if (damaged.isPresent()) {
                 log.suspect(damaged.getAsLong());
                 throw new CorruptRecordsException("an earlier segment is damaged too");
@@ -230,7 +312,7 @@ public final class SegmentRewrite implements AutoCloseable {
     }
 
     private List<AbortedTransaction> keptAborts() throws IOException {
-        return extent.segment().transactionIndex().all().stream()
+        return reading(extent.segment().transactionIndex()::all).stream()
                 .filter(aborted -> aborted.lastOffset() >= view.localStartOffset())
                 .toList();
     }
@@ -238,8 +320,7 @@ public final class SegmentRewrite implements AutoCloseable {
     /** Bytes that could not be read may be of use to a person, unless others have replaced all of them. */
     private void prepareStray() throws IOException {
         var directory = log.directory();
-        boolean hasBadBytes = damage.stream().anyMatch(range -> range.position() != DamagedRange.NO_POSITION);
-        if (hasBadBytes && extent.segment().log().exists() && (!left.isEmpty() || hasAcceptedGap)) {
+        if (hasBadBytes() && extent.segment().log().exists() && (!left.isEmpty() || hasAcceptedGap)) {
             aside = log.path().resolveSibling(PartitionDirectory.strayName(log.partition(), directory.newId()));
             directory.disk().createDirectory(aside);
             directory.disk().forceDirectory(directory.path());
@@ -265,22 +346,22 @@ public final class SegmentRewrite implements AutoCloseable {
     }
 
     private void begin() throws IOException {
-        long missingBytes = extent.sizeBytes() - log.directory().reserve().roomToCompact();
-        if (missingBytes > 0) {
-            throw new StorageException("The disk lacks " + missingBytes + " bytes for the new segment", null);
-        }
+        // A file that was copied over a partly repaired one is longer than the log knows.
+        long openBytes = reading(() -> walks.openBytes(extent.segment()));
+        long ownBytes = openBytes == wholeBytes ? Math.max(wholeBytes, extent.sizeBytes()) : extent.sizeBytes();
+        ensureRoom(Math.min(ownBytes, openBytes), 0);
         repaired = log.createCleanedSegment(extent.segment().baseOffset());
         writer = new CleanedSegmentWriter(
                 repaired, log.directory(), log.config().indexIntervalBytes(), ByteBuffer.allocate(BUFFER_BYTES));
         if (!view.damage().lacksAborts(extent.segment().baseOffset())) {
             aborts.addAll(keptAborts());
         }
-        own = walks.open(extent);
+        own = reading(() -> walks.open(new Extent(extent.segment(), ownBytes, extent.endOffset())));
         hasOwn = nextOwn();
     }
 
     private boolean nextOwn() throws IOException {
-        boolean hasNext = own.batches().next();
+        boolean hasNext = reading(own.batches()::next);
         if (!own.batches().damage().stream().allMatch(view.damage()::includes)) {
             throw new CorruptRecordsException("the segment has further damage");
         }
@@ -291,7 +372,12 @@ public final class SegmentRewrite implements AutoCloseable {
         while (hasOwn && own.batches().baseOffset() < offset) {
             // A crash may bring deleted records back, and their markers may have been in a hole.
             if (own.batches().nextOffset() > view.localStartOffset()) {
-                append(own.batches().batch());
+                var batch = reading(own.batches()::batch);
+                // A large batch is read a second time, which may have met a read error.
+                if (!batch.crcIsValid()) {
+                    throw new CorruptRecordsException("the segment has further damage");
+                }
+                append(batch);
             }
             hasOwn = nextOwn();
         }
@@ -336,6 +422,26 @@ public final class SegmentRewrite implements AutoCloseable {
         nextOffset = batch.nextOffset();
     }
 
+    private interface Read<T> {
+        T get() throws IOException;
+    }
+
+    private <T> T reading(Read<T> read) throws StorageException {
+        try {
+            return read.get();
+        } catch (IOException e) {
+            throwIfChanged(e);
+            throw log.readFailed(extent.segment().baseOffset(), e);
+        }
+    }
+
+    private void throwIfChanged(IOException failure) {
+        if (log.isGone() || log.truncations() != truncations || log.isDamage(failure)) {
+            log.suspect(extent.segment().baseOffset());
+            throw new CorruptRecordsException("the files have changed: " + failure, failure);
+        }
+    }
+
     private interface Step {
         void run() throws IOException;
     }
@@ -352,10 +458,7 @@ public final class SegmentRewrite implements AutoCloseable {
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
-            if (log.isGone() || log.truncations() != truncations || log.isDamage(e)) {
-                log.suspect(extent.segment().baseOffset());
-                throw new CorruptRecordsException("the files have changed: " + e, e);
-            }
+            throwIfChanged(e);
             throw log.directory().failUnlessFull("Cannot write a repaired segment of " + log.partition(), e);
         }
     }
@@ -364,6 +467,9 @@ public final class SegmentRewrite implements AutoCloseable {
     @Override
     public void close() {
         try {
+            if (ownFile != null) {
+                ownFile.close();
+            }
             if (own != null) {
                 own.close();
             }

@@ -8,6 +8,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.dir.SuspectLogs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
@@ -213,7 +214,7 @@ final class CopyFeed {
             if (cutOffset.get() != NOT_CUT || !read.view().sameFiles(source.view())) {
                 return null;
             }
-            throw source.directory().failUnlessOutOfDescriptors("Cannot read " + source.partition(), e);
+            throw source.readFailed(SuspectLogs.NO_OFFSET, e);
         }
         return whole(buffer.flip());
     }

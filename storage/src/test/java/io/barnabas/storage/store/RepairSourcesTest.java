@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.EndTransactionMarker;
@@ -16,6 +17,7 @@ import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.BatchWalks;
@@ -97,6 +99,34 @@ class RepairSourcesTest {
         }
     }
 
+    /** kafka-python 2.0.2 fails at a response that has only empty batches. */
+    @Test
+    void ofAbortedBatchesOnlyTheLastOfItsProducerComesBack() throws IOException {
+        log.cleanedOffset(0);
+        for (int i = 0; i < 3; i++) {
+            append(0, transactional());
+        }
+        log.skipTo(3, NOW);
+        append(0, new EndTransactionMarker(false, 0).toBatch(1, (short) 0, NOW));
+        log.advanceHighWatermark(4);
+        var piece = new RangeReader(walks()).read(0, 3, 3);
+        Files.write(log.view().segment(0).log().path(), new byte[0]);
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkFiles();
+        check.mark();
+
+        try (var rewrite = new SegmentRewrite(walks(), 0)) {
+            rewrite.keepEmpty(new DamagedSegments(log).neededWhenEmpty());
+            rewrite.add(piece);
+            assertTrue(rewrite.finish(Optional.empty(), NOW) && rewrite.install(NOW));
+        }
+
+        var offsets = new ArrayList<Long>();
+        new RecordBatches(new RangeReader(walks()).read(0, 3, 3).batches())
+                .forEach(batch -> offsets.add(batch.baseOffset()));
+        assertEquals(List.of(2L), offsets);
+    }
+
     @Test
     void aCheckThatATruncationOvertakesMarksNothing() throws IOException {
         append(0, plain());
@@ -124,7 +154,7 @@ class RepairSourcesTest {
     }
 
     @Test
-    void aFileThatCannotBeReadIsDamageAndNoFailureOfItsDisk() throws IOException {
+    void aFileThatStaysUnreadableIsDamageAndNoFailureOfItsDisk() throws IOException {
         var disk = new SimulatedDisk();
         store.abandon();
         store = StoredLogs.open(disk, CONFIG, Path.of("/data"));
@@ -134,10 +164,16 @@ class RepairSourcesTest {
                 (operation, path) -> operation.equals("read") && path.toString().endsWith(".log"));
         var check = new LogCheck(walks(), Optional.empty());
         check.checkSome(0, 1_000);
+        assertFalse(check.hasFound());
+        assertEquals(Set.of(0L), check.unread());
+        check.checkAgain(0, true);
         assertTrue(check.hasFoundBetween(0, 1));
 
         disk.failWhen((operation, path) -> operation.equals("read"));
-        assertThrows(IOException.class, () -> check.checkSome(0, 1_000));
+        check.checkAgain(0, false);
+        assertThrows(IOException.class, () -> log.offsetForTimestamp(NOW));
+        assertTrue(log.directory().isOnline());
+        assertThrows(IOException.class, () -> check.checkAgain(0, true));
         assertFalse(log.directory().isOnline());
     }
 

@@ -9,7 +9,7 @@ public enum RepairState {
     REPAIRING,
     /** An attempt has failed, for a reason that may pass: a replica is down, or the disk has no room. */
     WAITING,
-    /** All other replicas and the object store have said that they lack the records. */
+    /** The own file, the journal, all other replicas and the object store lack the records. */
     LOST,
     REPAIRED,
     GIVEN_UP;

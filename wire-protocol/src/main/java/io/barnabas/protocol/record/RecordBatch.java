@@ -281,6 +281,16 @@ public final class RecordBatch {
         return empty;
     }
 
+    /** Returns a copy that belongs to no producer, and so to no transaction. */
+    public ByteBuffer withoutProducer() {
+        var plain = ByteBuffer.allocate(sizeBytes()).put(0, buffer, start, sizeBytes());
+        plain.putShort(ATTRIBUTES_AT, (short) (attributes() & ~TRANSACTIONAL_BIT));
+        plain.putLong(PRODUCER_ID_AT, NO_PRODUCER_ID);
+        plain.putShort(PRODUCER_EPOCH_AT, NO_PRODUCER_EPOCH);
+        plain.putInt(BASE_SEQUENCE_AT, NO_SEQUENCE);
+        return plain.putInt(CRC_AT, (int) crcOf(plain, ATTRIBUTES_AT, sizeBytes() - ATTRIBUTES_AT));
+    }
+
     /**
      * Whether the records can be read.
      *

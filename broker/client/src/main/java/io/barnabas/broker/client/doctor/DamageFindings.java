@@ -40,7 +40,7 @@ record DamageFindings(HealthCheck.HealthFacts facts) {
                 "No replica has some records of %s, so consumers stop before them.",
                 damage,
                 Remedy.on(
-                        "Give these records up, so that clients go on without them. A backup may still have them.",
+                        "If you have a copy of the segment file, put it back. Otherwise give these records up, so that clients go on without them. An older backup may still have them.",
                         "damage give-up",
                         List.of(topic)));
     }
@@ -52,7 +52,7 @@ record DamageFindings(HealthCheck.HealthFacts facts) {
                 "Node " + node + " has damaged files of %s, and has not repaired them yet.",
                 damage,
                 Remedy.run(
-                        "Bring back the replicas that it waits for. The repair then goes on by itself.",
+                        "Give it what it waits for: a replica, the object store or disk space. The repair then goes on by itself.",
                         "damage",
                         "list"));
     }

@@ -109,7 +109,7 @@ class DamageCommandsIT extends OnExaminedBroker {
         Files.delete(file(0, ".log"));
         start(Map.of());
         assertEquals(8, done("consume orders --from beginning --max 8").lines().count());
-        assertSays(0, "No damage is known.", "check");
+        assertSays(0, "given-up", "check");
     }
 
     /** Otherwise the way back would look open to a user who may describe each topic by its name. */
