@@ -90,6 +90,9 @@ public final class Replay {
             return;
         }
         if (failure != null) {
+            if (failure instanceof IOException) {
+                partition.log().directory().suspects().addAwaited(partition.name(), offset);
+            }
             fail(failure);
             return;
         }

@@ -231,6 +231,9 @@ public final class LogRepairs implements AutoCloseable {
             whenMended.accept(replica.partition.log());
             context.partitions().repaired(replica.partition);
             replica.fruitlessAttempts = 0;
+        } else if (replica.unread.isEmpty()
+                && replica.partition.log().directory().suspects().takeAwaited(replica.partition.name())) {
+            context.partitions().repaired(replica.partition);
         }
         tellOfSetback(replica, outcome);
         replica.last = outcome;

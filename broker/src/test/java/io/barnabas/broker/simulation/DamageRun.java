@@ -38,7 +38,8 @@ final class DamageRun {
     private record Write(String key, String value) {}
 
     /** A segment file as it was. */
-    record Copy(SimulatedMachine machine, Extent extent, Path path, ByteBuffer bytes) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    record Copy(SimulatedMachine machine, Extent extent, Path path, byte[] bytes) {}
 
     /** The cluster and its topic. */
     record Shape(int nodes, boolean isCompacted, boolean isBackedUp, boolean hasJournal) {}
@@ -119,10 +120,7 @@ final class DamageRun {
                 if (segment.baseOffset() < endOffset && fromOffset < extent.endOffset()) {
                     var path = segment.log().path();
                     copies.add(new Copy(
-                            machine,
-                            extent,
-                            path,
-                            ByteBuffer.wrap(machine.disk().content(path).orElseThrow())));
+                            machine, extent, path, machine.disk().content(path).orElseThrow()));
                 }
             }
         }
@@ -154,7 +152,7 @@ final class DamageRun {
             disk.lose(file.path);
         }
         try {
-            disk.write(file.path, file.bytes.array());
+            disk.write(file.path, file.bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

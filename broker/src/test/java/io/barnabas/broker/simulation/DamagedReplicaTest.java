@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.partition.Replay;
 import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.broker.simulation.machines.SimulatedNode;
 import io.barnabas.protocol.ErrorCode;
@@ -246,6 +248,26 @@ class DamagedReplicaTest {
         script.pass(5_000);
 
         assertEquals(inHole, script.records(3).subList(RECORDS, RECORDS + 2));
+    }
+
+    @Test
+    void aCoordinatorIsLoadedAgainAfterOneReadError() {
+        int first = script.coordinatorOf("group");
+        script.commit("group", 1);
+        var hasFailed = new AtomicBoolean();
+        script.cluster().machines().forEach(machine -> machine.disk()
+                .failWhen((operation, path) -> operation.equals("read") && isInReplay() && !hasFailed.getAndSet(true)));
+
+        script.stop(first);
+        script.commit("group", 2);
+
+        assertTrue(hasFailed.get());
+        assertEquals(2, script.committed("group"));
+    }
+
+    private static boolean isInReplay() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Replay.class.getName())));
     }
 
     private void assertAllHave(List<String> records) {

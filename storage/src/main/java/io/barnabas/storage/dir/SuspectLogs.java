@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.barnabas.protocol.TopicPartition;
 
@@ -17,6 +18,7 @@ public final class SuspectLogs {
     private static final int MAX_OFFSETS = 16;
 
     private Map<TopicPartition, Set<Long>> waiting = new LinkedHashMap<>();
+    private final Set<TopicPartition> awaited = ConcurrentHashMap.newKeySet();
     private volatile Runnable listener = () -> {};
 
     /**
@@ -36,6 +38,17 @@ public final class SuspectLogs {
         if (isFirst) {
             listener.run();
         }
+    }
+
+    /** Like {@link #add}, for a reader that tries again only when it is told to, also if the check finds nothing. */
+    public void addAwaited(TopicPartition partition, long offset) {
+        awaited.add(partition);
+        add(partition, offset);
+    }
+
+    /** Whether such a reader waits. The caller must then tell it. */
+    public boolean takeAwaited(TopicPartition partition) {
+        return awaited.remove(partition);
     }
 
     /** Sets what runs when there is something to {@link #take}. It must not block. */
