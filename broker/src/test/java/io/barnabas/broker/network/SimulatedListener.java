@@ -156,13 +156,16 @@ public final class SimulatedListener {
             return message == null ? null : read((FileRegion) message);
         }
 
-        private static byte[] read(FileRegion region) {
+        private byte[] read(FileRegion region) {
             var sink = new ByteSink((int) region.count());
             try {
                 while (region.transferred() < region.count()) {
                     region.transferTo(sink, region.transferred());
                 }
             } catch (java.io.IOException e) {
+                // Netty closes a socket whose write has failed.
+                channel.releaseOutbound();
+                close();
                 return null;
             } finally {
                 region.release();
