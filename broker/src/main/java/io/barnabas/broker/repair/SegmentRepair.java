@@ -156,6 +156,9 @@ final class SegmentRepair {
                     ? rewrite.usable(piece, hole.endOffset(), source.isInSync())
                     : null;
             if (usable != null && usable.endOffset() > hole.fromOffset()) {
+                if (usable.batches().hasRemaining()) {
+                    rewrite.ensureRoom(usable.batches().remaining());
+                }
                 rewrite.add(usable);
                 if (!usable.batches().hasRemaining()) {
                     noteIfGivenUp(hole.part(hole.fromOffset(), usable.endOffset()));

@@ -205,9 +205,6 @@ public final class SegmentRewrite implements AutoCloseable {
 
     /** Takes the result of {@link #usable}. Pieces and the calls of {@link #leave} must come in the order of their offsets. */
     public void add(RangePiece piece) throws StorageException {
-        if (piece.batches().hasRemaining()) {
-            ensureRoom(piece.batches().remaining());
-        }
         writing(() -> {
             var batches = new RecordBatches(piece.batches().duplicate());
             var first = batches.iterator();
