@@ -9,6 +9,7 @@ import java.util.Set;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.CleanedSegmentWriter;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.producer.LastRecord;
 import io.barnabas.storage.segment.Segment;

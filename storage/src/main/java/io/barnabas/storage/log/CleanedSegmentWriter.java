@@ -1,4 +1,4 @@
-package io.barnabas.storage.compaction;
+package io.barnabas.storage.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ public final class CleanedSegmentWriter {
         append(StreamedBatch.of(kept), lastOffset);
     }
 
-    void append(StreamedBatch kept, long lastOffset) throws IOException {
+    public void append(StreamedBatch kept, long lastOffset) throws IOException {
         int position = Math.addExact(cleaned.sizeBytes(), out.position());
         cleaned.note(position, kept.sizeBytes(), lastOffset, kept.maxTimestamp(), indexIntervalBytes);
         kept.writeTo(this::put);
