@@ -88,7 +88,8 @@ public final class BatchesBehindDamage {
             if (end.position > position) {
                 if (goesOnAt(end)) {
                     return doubtfulEnd <= header(position).getLong(0) ? doubtful : position;
-                } else if (doubtful < 0) {
+                } else if (doubtful < 0 || end.offset <= header(doubtful).getLong(0)) {
+                    // If these come first by their offsets, the earlier find has a raised one.
                     doubtful = position;
                     doubtfulEnd = end.offset;
                 }
@@ -114,7 +115,10 @@ public final class BatchesBehindDamage {
     private boolean isRaised(Place batch, Place end) throws IOException {
         return header(batch.position).getLong(0) > batch.offset
                 && behind(end) == null
-                && behind(new Place(end.position, batch.offset + 1)) != null;
+                && (behind(new Place(end.position, batch.offset + 1)) != null
+                        || after(new Place(end.position, batch.offset), Long.MAX_VALUE)
+                                .filter(next -> next.offset < end.offset)
+                                .isPresent());
     }
 
     /** Passes the damaged batches whose headers still show that they were written whole, and returns their end. */

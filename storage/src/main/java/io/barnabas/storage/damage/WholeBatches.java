@@ -92,8 +92,9 @@ public final class WholeBatches {
             if (header == null || !isIntact(header)) {
                 position = nextStart(position, header);
             } else if (overlapsSuccessor(header)) {
-                // Either base offset may be the wrong one.
-                position = headerAt(header.endPosition).endPosition;
+                // Either base offset may be the wrong one, but a lowered one leaves a gap behind its batch.
+                var successor = headerAt(header.endPosition);
+                position = hasNoGapBehind(successor) ? successor.position : successor.endPosition;
             } else {
                 if (position > nextPosition) {
                     note(header.baseOffset, DamageCause.CHANGED_BYTES);
@@ -178,6 +179,11 @@ public final class WholeBatches {
                 && hasValidChecksum(successor);
     }
 
+    private boolean hasNoGapBehind(Header header) throws IOException {
+        var next = headerAt(header.endPosition);
+        return header.nextOffset == (next == null ? endOffset : next.baseOffset);
+    }
+
     private int nextStart(int position, Header header) throws IOException {
         int indexed = indexedAfter(position);
         if (header != null && (header.endPosition == indexed || headerAt(header.endPosition) != null)) {
@@ -192,10 +198,14 @@ public final class WholeBatches {
                         .orElse(indexed);
     }
 
-    /** The position of the next index entry, or the end of the file. */
+    /** The next index entry that leads to a batch, or the end of the file. The index may be that of a replaced file. */
     private int indexedAfter(int position) throws IOException {
         try {
             int indexed = segment.offsetIndex().startAtOrAfterPosition(position + 1);
+            while (position < indexed && indexed < file.sizeBytes() && headerAt(indexed) == null) {
+                int next = segment.offsetIndex().startAtOrAfterPosition(indexed + 1);
+                indexed = next > indexed ? next : -1;
+            }
             return indexed > position ? Math.min(indexed, file.sizeBytes()) : file.sizeBytes();
         } catch (IOException e) {
             ignoreIfDamage(e);

@@ -14,6 +14,7 @@ import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.DamagedRangeException;
+import io.barnabas.storage.damage.WholeBatches;
 import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.segment.BatchHeaders;
@@ -184,11 +185,36 @@ final class LogReader {
         }
         var segment = view.segment(index);
         var exact = startingAt(segment, offset, view.sizeBytes(index));
+        if (exact == null
+                && view.damage().firstBetween(segment.baseOffset(), offset).isPresent()) {
+            return behindDamage(view.extentAt(segment.baseOffset()), offset);
+        }
         var place = exact != null ? exact : segment.find(offset, view.sizeBytes(index));
         if (exact == null && place != null) {
             ensureInOrder(view, index, place, offset);
         }
         return place;
+    }
+
+    /** The headers from the last index entry on may lead through bad bytes, which stay until the repair has a source. */
+    private static BatchTail.Place behindDamage(WholeBatches.Extent extent, long offset) throws IOException {
+        var file = extent.segment().log();
+        var channel = file.acquire();
+        try {
+            var batches =
+                    new WholeBatches(extent, channel::read, channel.size(), WholeBatches.EpochRule.ANY).near(offset);
+            while (batches.next() && batches.nextOffset() <= offset) {}
+            if (batches.damage().stream().anyMatch(range -> range.endOffset() > offset)) {
+                throw new CorruptRecordsException(
+                        "There is no intact batch at offset " + offset + " of " + extent.segment());
+            }
+            return batches.nextOffset() <= offset
+                    ? null
+                    : new BatchTail.Place(
+                            batches.nextPosition() - batches.batch().sizeBytes(), batches.nextPosition());
+        } finally {
+            file.release();
+        }
     }
 
     /** A base offset that damage has raised looks like a gap, and would make a reader skip records. */

@@ -90,7 +90,8 @@ final class Truncation {
             log.cutting = true;
             try {
                 noteCut(offset);
-                lowerRecoveryPoint(Math.min(offset, log.chain.firstOffset()));
+                // After a kill, the name of the new segment must not count as flushed.
+                lowerRecoveryPoint(Math.min(Math.max(0, offset - 1), log.chain.firstOffset()));
                 log.epochs.ensureFile();
                 changeSegments(0, () -> log.chain.restartAt(offset, nowMs, nowMs + log.config.fileDeleteDelayMs()));
                 log.flusher.restartedAt(offset);

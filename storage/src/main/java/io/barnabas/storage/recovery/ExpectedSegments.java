@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.protocol.damage.DamageCause;
@@ -39,7 +41,7 @@ final class ExpectedSegments {
     private final Path directory;
     private final SegmentList list;
     private final List<RollNote> notes;
-    private final Map<Long, ListedSegment> closed = new HashMap<>();
+    private final NavigableMap<Long, ListedSegment> closed = new TreeMap<>();
 
     /** The sizes of the segments that were rolled, but perhaps not flushed. */
     private final Map<Long, Long> rolled = new HashMap<>();
@@ -53,15 +55,17 @@ final class ExpectedSegments {
     private final boolean isSealed;
     private final LogToLoad log;
     private final Set<String> names;
+    private final SavedLog saved;
     private final LastRun lastRun;
 
     /** The names are those of the log's files, and are kept up to date. */
-    ExpectedSegments(LogToLoad log, Set<String> names, LastRun lastRun) throws IOException {
+    ExpectedSegments(LogToLoad log, Set<String> names, SavedLog saved) throws IOException {
+        this.saved = saved;
         this.log = log;
         this.logDirectory = log.directory();
         this.directory = log.path();
         this.names = names;
-        this.lastRun = lastRun;
+        this.lastRun = saved.lastRun();
         boolean exists = names.contains(SegmentList.FILE);
         boolean hasSeal = names.contains(SegmentList.SEAL);
         var stored = exists ? read() : SegmentList.EMPTY;
@@ -90,10 +94,10 @@ final class ExpectedSegments {
      * Creates an empty segment for each missing one, so that the log keeps its start and its later segments. A log that
      * has lost its last segments is only shorter, and its leader sends them again.
      */
-    void standInForMissing(SavedLog saved) throws IOException {
+    void standInForMissing() throws IOException {
         var expected = new TreeSet<>(closed.keySet());
         expected.addAll(rolled.keySet());
-        if (mustBeginAtZero(saved)) {
+        if (mustBeginAtZero()) {
             expected.add(0L);
         }
         list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
@@ -118,7 +122,7 @@ final class ExpectedSegments {
      * Before the first flush, a power loss may take the first segment with its note, and keep a later one. A log that begins
      * later on purpose has the file of its epochs ({@link LeaderEpochs#ensureFile}).
      */
-    private boolean mustBeginAtZero(SavedLog saved) {
+    private boolean mustBeginAtZero() {
         return lastRun.ending() == RunEnding.UNKNOWN
                 && saved.flushedOffset() == 0
                 && !names.contains(LeaderEpochs.FILE)
@@ -158,7 +162,8 @@ final class ExpectedSegments {
 
     /** Whether a segment was complete on stable storage, so that a crash does not explain any flaw in it. */
     boolean wasComplete(long base) {
-        return closed.containsKey(base) || !list.damage().inSegment(base).isEmpty();
+        // One that an operator has put back before the listed ones is older still.
+        return closed.ceilingKey(base) != null || !list.damage().inSegment(base).isEmpty();
     }
 
     boolean isMissing(long base) {
@@ -181,7 +186,9 @@ final class ExpectedSegments {
     }
 
     private boolean hasCertainNote(long base) {
-        return lastRun.ending() == RunEnding.PROCESS_ENDED && rolled.containsKey(base);
+        return rolled.containsKey(base)
+                && (lastRun.ending() == RunEnding.PROCESS_ENDED
+                        || log.compacted().getAsBoolean());
     }
 
     /** Whether a further segment must have followed those with these base offsets. */
@@ -219,7 +226,9 @@ final class ExpectedSegments {
                 segment.sizeBytes(),
                 listed != null
                         ? listed.sizeBytes()
-                        : hasCertainNote(base) || wasComplete(base) ? rolled.getOrDefault(base, 0L) : 0);
+                        : hasCertainNote(base) || wasComplete(base) || nextBase <= saved.flushedOffset()
+                                ? rolled.getOrDefault(base, 0L)
+                                : 0);
         if (missing.contains(base) && (listed == null || sizeBytes > 0)) {
             found.add(new DamagedRange(base, base, nextBase, DamagedRange.NO_POSITION, DamageCause.MISSING_FILE));
         } else if (hasBadBytes || sizeBytes > segment.sizeBytes()) {

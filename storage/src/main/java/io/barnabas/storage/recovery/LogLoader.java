@@ -49,8 +49,8 @@ public final class LogLoader {
         if (names.contains(TieredFile.NAME)) {
             producers.foundTieredFile();
         }
-        expected = new ExpectedSegments(log, names, saved.lastRun());
-        expected.standInForMissing(saved);
+        expected = new ExpectedSegments(log, names, saved);
+        expected.standInForMissing();
         epochs.verify(names);
         boolean epochsKnown = epochs.size() > 0;
         var bases = baseOffsets(names);
@@ -172,6 +172,8 @@ public final class LogLoader {
         }
         // The repair fills these indexes, when it has all markers.
         reindexed.removeIf(base -> !damage.inSegment(base).isEmpty());
+        // An empty active segment has no aborts, and no repair could replace it.
+        reindexed.remove(nextOffset);
         var source = new ProducerRebuild.Source(segments, logStart, nextOffset, saved.cleanedOffset(), damage);
         var unfilled = ProducerRebuild.fillIndexes(producers, source, reindexed, log.nowMs()).stream()
                 .map(base -> DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX))

@@ -24,6 +24,7 @@ public final class OwnFileReader implements Closeable {
     private FileChannel channel;
     private WholeBatches batches;
     private boolean hasBatch;
+    private long passedOffset;
 
     OwnFileReader(BatchWalks walks, Extent file, long wholeBytes, Predicate<IOException> isBadSector) {
         this.walks = walks;
@@ -59,6 +60,10 @@ public final class OwnFileReader implements Closeable {
     private void moveTo(long offset) throws IOException {
         if (channel == null) {
             channel = walks.log().directory().disk().open(file.segment().log().path());
+        }
+        // The caller may have used only the beginning of the last piece.
+        if (batches == null || offset < passedOffset) {
+            passedOffset = 0;
             batches = new WholeBatches(
                     file, new SectorReads(channel::read, isBadSector), file.sizeBytes(), walks.epochs());
             // Otherwise the index is that of another file.
@@ -80,6 +85,7 @@ public final class OwnFileReader implements Closeable {
                 && out.size() < RangeReader.PIECE_BYTES) {
             RangeReader.write(batches.batch().bytes(), out);
             next = batches.nextOffset();
+            passedOffset = next;
             hasBatch = batches.next();
         }
         if (out.size() == 0) {

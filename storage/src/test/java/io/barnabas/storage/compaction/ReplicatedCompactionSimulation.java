@@ -384,6 +384,11 @@ class ReplicatedCompactionSimulation {
         }
 
         void restart(SimulatedReplica replica) throws IOException {
+            if (random.nextInt(3) == 0) {
+                events.add(replica + " loses power while it compacts");
+                replica.losePowerAndStart();
+                return;
+            }
             boolean clean = random.nextBoolean();
             events.add(replica + (clean ? " restarts" : " is killed and starts again"));
             if (clean) {

@@ -80,6 +80,18 @@ final class SimulatedReplica {
         start();
     }
 
+    /** Cuts the power in the middle of a compaction. All records are flushed, so none may be lost. */
+    void losePowerAndStart() throws StorageException {
+        log.flush(clock.get());
+        store.checkpoint();
+        disk.killAfter(random.nextInt(80), random);
+        compactor(randomCompactionSettings()).compactDirtiest();
+        disk = disk.crash(random);
+        store.abandon();
+        start();
+        assertEquals(List.of(), view().damage().ranges(), "damage of " + name);
+    }
+
     /** The broker gets an empty disk. This is also how a new replica begins. */
     void loseDisk() throws StorageException {
         store.abandon();
@@ -163,9 +175,13 @@ final class SimulatedReplica {
         return compact(FOR_ALL_KEYS);
     }
 
-    private boolean compact(CompactionSettings settings) {
-        var compactor = new Compactor(
+    private Compactor compactor(CompactionSettings settings) {
+        return new Compactor(
                 store, () -> List.of(log), (owned, task) -> task.run(), any -> limit, settings, clock::get);
+    }
+
+    private boolean compact(CompactionSettings settings) {
+        var compactor = compactor(settings);
         boolean compacted = compactor.compactDirtiest();
         store.deleteDue();
         assertEquals(0, compactor.uncleanable(log.directory()).count(), "logs that " + name + " cannot compact");

@@ -32,7 +32,7 @@ final class SimulatedChannel extends FileChannel {
 
     @Override
     public int read(ByteBuffer into, long at) throws IOException {
-        disk.check("read", path);
+        disk.checkReadable(path);
         var bytes = new byte[into.remaining()];
         int count = file.read(at, bytes, 0, bytes.length);
         if (count > 0) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -102,6 +103,7 @@ public final class SimulatedDisk implements Disk {
     private volatile BiPredicate<String, Path> failing = (operation, path) -> false;
     private volatile BiConsumer<String, Path> watcher = (operation, path) -> {};
     private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
+    private volatile Predicate<Path> unreadable = file -> false;
     private Comparator<String> nameOrder;
     private volatile boolean crashed;
     private volatile long usableBytes = Long.MAX_VALUE;
@@ -137,6 +139,11 @@ public final class SimulatedDisk implements Disk {
      */
     public void failWhen(BiPredicate<String, Path> operationAndPath) {
         failing = operationAndPath;
+    }
+
+    /** Makes the bytes of some files unreadable, as bad sectors do. They can still be opened and written. */
+    public void failReadsOf(Predicate<Path> files) {
+        unreadable = files;
     }
 
     /** Calls back before each operation, with the names of {@link #failWhen}. If it ends the process, that fails. */
@@ -324,6 +331,13 @@ public final class SimulatedDisk implements Disk {
             beginning = null;
         }
         file.write(position, bytes);
+    }
+
+    void checkReadable(Path file) throws IOException {
+        check("read", file);
+        if (unreadable.test(file)) {
+            throw new IOException(SIMULATED + "read of " + file);
+        }
     }
 
     void check(String operation, Path path) throws IOException {

@@ -17,6 +17,7 @@ import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
@@ -126,6 +127,7 @@ class CrashSimulationTest {
         HandRunThreads threads;
         long nowMs = 1_000_000;
         int swaps;
+        int boot;
         /** The log directory that fails until the next restart; null if all work. */
         Path broken;
 
@@ -479,7 +481,10 @@ class CrashSimulationTest {
                     store.close();
                     disk = disk.killProcess();
                 }
-                case 1, 2 -> disk = disk.crash(random);
+                case 1, 2 -> {
+                    disk = disk.crash(random);
+                    boot++;
+                }
                 default -> disk = disk.killProcess();
             }
             boolean wasBroken = broken != null;
@@ -531,12 +536,29 @@ class CrashSimulationTest {
                     .bulkFlushLogs(2)
                     .recoveryThreadsPerDir(1)
                     .threads(threads)
+                    .pageCacheId(directory -> Optional.of("boot " + boot))
                     .ids(() -> new Uuid(random.nextLong(), random.nextLong()))
                     .recordedTopicId(partition ->
                             models.get(partition.partition()).partition.topicId())
                     .recordedIn((partition, directory) -> directory.path().equals(recorded.get(partition)))
                     .build();
+            if (broken == null && random.nextInt(5) == 0) {
+                interruptStart(config);
+            }
             store = LogStore.open(config, disk, () -> nowMs);
+            if (random.nextBoolean()) {
+                store.directories().forEach(directory -> directory.markers().markIntact());
+            }
+        }
+
+        void interruptStart(LogStoreConfig config) {
+            disk.killAfter(random.nextInt(60), random);
+            try {
+                LogStore.open(config, disk, () -> nowMs);
+            } catch (LogDirectoryException e) {
+                assertTrue(disk.hasCrashed(), e::toString);
+            }
+            disk = disk.killProcess();
         }
     }
 }

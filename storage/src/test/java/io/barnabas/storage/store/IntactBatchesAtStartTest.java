@@ -242,6 +242,55 @@ class IntactBatchesAtStartTest {
         assertEquals(4, log.recoveryPoint());
     }
 
+    @Test
+    void aRaisedOffsetBetweenFlawsHidesNoBatchFromTheStrayLog() throws IOException {
+        append(7);
+        end(RunEnding.UNKNOWN);
+        flip(0, 2, 5, 1);
+        for (int batch : List.of(1, 3, 5)) {
+            disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
+        }
+
+        assertOpens("end 1, holes [], aside [4, 6]");
+    }
+
+    @Test
+    void aDamagedOldSegmentThatIsPutBackDoesNotEndTheLog() throws IOException {
+        for (int end = 2; end <= 4; end += 2) {
+            append(2);
+            log.skipTo(end, NOW);
+        }
+        var copy = disk.content(file(0)).orElseThrow();
+        log.deleteSegmentsUpTo(2, NOW);
+        log.flush(NOW);
+        log.listSegments();
+        end(RunEnding.UNKNOWN);
+        disk.putBack(file(0), copy);
+        flip(0, 1, VALUE, 1);
+
+        assertOpens("end 4, holes [1..2], aside []");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"false; end 3, holes [0..2], aside []", "true; end 0, holes [], aside [2]"})
+    void anEmptiedSegmentThatIsNotListedYetLeavesNoSilentGap(boolean isCompacted, String state) throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        append(1);
+        if (!isCompacted) {
+            flush();
+        }
+        end(RunEnding.UNKNOWN);
+        disk.cut(file(0), 0);
+        store = LogStore.open(
+                StoredLogs.builder(PLAIN, DATA).compacted(topic -> isCompacted).build(), disk, () -> NOW);
+        log = StoredLogs.log(store, 0);
+
+        assertEquals(state, state());
+    }
+
     private void loseUnflushedBatches(int position) throws IOException {
         append(5);
         log.skipTo(5, NOW);

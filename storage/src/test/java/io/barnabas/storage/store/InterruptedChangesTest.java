@@ -98,6 +98,29 @@ class InterruptedChangesTest {
     }
 
     @Test
+    void aLogThatWasEmptiedJustBeforeAKillCanBeFlushed() throws IOException {
+        for (int attempt = 0; attempt < 300; attempt++) {
+            var killed = new SimulatedDisk();
+            run(
+                    killed,
+                    (store, log) -> {
+                        log.truncateFullyAndStartAt(END, NOW);
+                        store.checkpoint();
+                    },
+                    attempt % 30,
+                    (store, log) -> log.truncateFullyAndStartAt(1, NOW));
+            var disk = killed.killProcess();
+            var flushed = StoredLogs.log(open(disk), 0);
+            flushed.flush(NOW);
+            verify(
+                    disk.crash(random),
+                    (store, log) -> assertEquals(
+                            flushed.view().logEndOffset(), log.view().logEndOffset()),
+                    "in attempt " + attempt);
+        }
+    }
+
+    @Test
     void aNewLogLosesOnlyItsEnd() throws IOException {
         config = LogConfig.DEFAULTS;
         interrupt(

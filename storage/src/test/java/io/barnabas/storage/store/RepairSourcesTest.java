@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.EndTransactionMarker;
@@ -190,6 +191,66 @@ class RepairSourcesTest {
 
         assertTrue(check.hasFoundBetween(1, 2));
         assertFalse(check.hasFoundBetween(2, 4));
+    }
+
+    @Test
+    void batchesBehindAHoleCanBeReadBeforeItsRepair() throws IOException {
+        closeSegmentWith(0, 1, 2);
+        changeFirstSegment(bytes -> Arrays.fill(bytes, 0, plain().remaining(), (byte) 0));
+
+        assertEquals(2, StoredLogs.batches(log, 1, 1).size());
+    }
+
+    @Test
+    void aRaisedBaseOffsetCostsOnlyItsOwnBatch() throws IOException {
+        closeSegmentWith(0, 1, 2, 3);
+        var found = changeFirstSegment(bytes -> bytes[plain().remaining() + Long.BYTES - 1] = 2);
+
+        assertEquals(List.of("1..2"), found);
+    }
+
+    @Test
+    void theIndexOfAnotherFileHidesNoBatch() throws IOException {
+        closeSegmentWith(0, 1, 2);
+        log.view().segment(0).offsetIndex().append(1, plain().remaining() + 30);
+
+        assertEquals(List.of("0..1"), changeFirstSegment(bytes -> Arrays.fill(bytes, 0, 20, (byte) 0)));
+    }
+
+    @Test
+    void aFileThatIsPutBackAlsoGivesTheBatchesBehindAGap() throws IOException {
+        closeSegmentWith(0, 2);
+        var file = log.view().segment(0).log().path();
+        var copy = Files.readAllBytes(file);
+        changeFirstSegment(bytes -> Arrays.fill(bytes, (byte) 0));
+        Files.write(file, copy);
+
+        try (var rewrite = new SegmentRewrite(walks(), 0)) {
+            assertEquals(1, rewrite.usable(rewrite.readOwnFile(0, 3), 3, true).endOffset());
+            assertEquals(
+                    plain().remaining(), rewrite.readOwnFile(2, 3).batches().remaining());
+        }
+    }
+
+    private void closeSegmentWith(long... offsets) throws IOException {
+        for (long offset : offsets) {
+            StoredLogs.append(log, plain().putLong(0, offset).putInt(12, 0), 0, AppendOrigin.REPLICATION, NOW);
+        }
+        log.skipTo(log.view().logEndOffset(), NOW);
+    }
+
+    /** Returns the holes that a check then marks. */
+    private List<String> changeFirstSegment(Consumer<byte[]> change) throws IOException {
+        var file = log.view().segment(0).log().path();
+        var bytes = Files.readAllBytes(file);
+        change.accept(bytes);
+        Files.write(file, bytes);
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSegment(0);
+        return check.mark().stream()
+                .filter(range -> !range.isEmpty())
+                .map(range -> range.fromOffset() + ".." + range.endOffset())
+                .toList();
     }
 
     @Test
