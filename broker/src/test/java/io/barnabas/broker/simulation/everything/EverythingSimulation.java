@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -34,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 @Tag("suite-simulations")
 class EverythingSimulation {
     private static final int FEW = 40;
+    private static final int SINGLE_NODES = 200;
     /** Each change of the broker gives a seed another run, so a rare pair may need some more seeds. */
     private static final int MAX_EXTRA = 30;
 
@@ -52,16 +55,34 @@ class EverythingSimulation {
         }
     }
 
+    @Test
+    void aSingleNodeKeepsEachIntactBatch() {
+        Seeds.run(SeedRange.of(1, TestSize.of(SINGLE_NODES, 3)), EverythingSimulation::runSingleNode);
+    }
+
+    @Test
+    @Tag("long")
+    void aSingleNodeKeepsEachIntactBatchWithNewSeeds() {
+        runAll(SeedRange.of(NewSeeds.first(), Integer.MAX_VALUE), EverythingSimulation::runSingleNode);
+    }
+
     /** Runs for {@code -Dminutes}, from a new seed or from {@code -Dfrom}. It goes on after a failure. */
     @Test
     @Tag("long")
     void nothingIsLostWithNewSeeds() {
         var seeds = SeedRange.of(NewSeeds.first(), Integer.MAX_VALUE);
+        runAll(seeds, this::runIfWanted);
+        if (Integer.getInteger("seeds") == null) {
+            checkVariety(seeds.end());
+        }
+    }
+
+    private static void runAll(SeedRange seeds, LongConsumer run) {
         var failed = new ConcurrentSkipListMap<Long, AssertionError>();
         System.out.println("The first seed is " + seeds.first());
         Seeds.run(seeds, NewSeeds.startBudget(), seed -> {
             try {
-                runIfWanted(seed);
+                run.accept(seed);
             } catch (AssertionError e) {
                 failed.put(seed, e);
                 System.out.println("Seed " + seed + " failed: " + e.getCause());
@@ -70,9 +91,6 @@ class EverythingSimulation {
         if (!failed.isEmpty()) {
             var first = failed.firstEntry().getValue();
             throw new AssertionError(first.getMessage() + "\nAll that failed: " + failed.keySet(), first.getCause());
-        }
-        if (Integer.getInteger("seeds") == null) {
-            checkVariety(seeds.end());
         }
     }
 
@@ -129,26 +147,36 @@ class EverythingSimulation {
 
     /** Returns a number that differs for runs that differ in any event. */
     private long run(long seed) {
-        boolean only = SeedRange.isOneChosen();
         var events = new EventQueue(seed, Integer.MAX_VALUE);
         var recipe = new Recipe(events, Focus.ofSeed(seed));
+        simulate(seed, events, recipe.toString(), time -> {
+            var run = new EverythingRun(time, recipe);
+            run.run();
+            System.out.println("Seed " + seed + " (" + Focus.ofSeed(seed) + ") " + run.losses());
+        });
+        pairs.add(recipe.arisen());
+        recipe.ambushed().forEach(moment -> ambushed.merge(moment, 1, Integer::sum));
+        return events.fingerprint();
+    }
+
+    private static void runSingleNode(long seed) {
+        simulate(seed, new EventQueue(seed, Integer.MAX_VALUE), "A single node", time -> new SingleNodeRun(time).run());
+    }
+
+    private static void simulate(long seed, EventQueue events, String title, Consumer<SimulatedTime> run) {
+        boolean only = SeedRange.isOneChosen();
         try (var failures = new UnexpectedFailures(!only)) {
             if (only) {
                 failures.logTo(events);
             }
-            var run = new EverythingRun(new SimulatedTime(events, failures), recipe);
-            run.run();
+            run.accept(new SimulatedTime(events, failures));
             if (only) {
                 System.out.println(events.history());
             }
-            System.out.println("Seed " + seed + " (" + Focus.ofSeed(seed) + ") " + run.losses());
-            pairs.add(recipe.arisen());
-            recipe.ambushed().forEach(moment -> ambushed.merge(moment, 1, Integer::sum));
-            return events.fingerprint();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
                     "Failed with seed " + seed + ". Its history is in "
-                            + save(seed, recipe + "\n" + events.history(), e),
+                            + save(seed, title + "\n" + events.history(), e),
                     e);
         }
     }
