@@ -64,10 +64,8 @@ final class Leftovers {
                 finished.add(name);
             }
         }
-        if (!swaps.isEmpty()) {
-            // A start after a power loss must come to the same decision.
-            disk.forceDirectory(directory);
-        }
+        // A killed process may not have forced its last rename. No power loss may undo what this start builds on.
+        disk.forceDirectory(directory);
         for (var name : cleaned) {
             disk.delete(directory.resolve(name));
         }

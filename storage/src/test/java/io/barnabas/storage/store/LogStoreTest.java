@@ -15,6 +15,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.checkpoint.MetaProperties;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.SimulatedDisk;
@@ -318,6 +319,8 @@ class LogStoreTest {
         // Removes all batches of the first segment except the first.
         var first = path.resolve("topic-0").resolve("00000000000000000000.log");
         try (var channel = FileChannel.open(first, StandardOpenOption.WRITE)) {
+            // A compaction leaves no note with the old size.
+            Files.delete(first.resolveSibling(new SegmentList.RollNote(0, channel.size()).fileName()));
             channel.truncate(channel.size() / secondBase);
         }
         var config = LogStoreConfig.builder(List.of(path), 1, "cluster")

@@ -54,7 +54,7 @@ public final class AcknowledgedBatches {
         this.hasJournal = hasJournal;
     }
 
-    /** @param stored the batch as the log has it */
+    /** Takes a batch as the log has it. */
     public void add(long baseOffset, ByteBuffer stored) {
         assertNull(batches.put(baseOffset, text(stored)), partition + " gives out offset " + baseOffset + " again");
         owed.add(baseOffset);

@@ -46,6 +46,7 @@ final class SingleReplica {
     private int sent;
 
     /** An operator's copy of a closed segment. */
+    @SuppressWarnings("ArrayRecordComponent") // Copies are never compared.
     private record SavedSegment(Path file, byte[] content, long endOffset) {}
 
     /** Creates the topic. */
