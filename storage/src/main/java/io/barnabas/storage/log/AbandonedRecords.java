@@ -58,7 +58,7 @@ public final class AbandonedRecords {
             log.state().chain.keepRemoved(null);
             if (log.truncations() == truncations && directory.isOnline()) {
                 // Otherwise each new attempt would leave another copy.
-                directory.disk().deleteRecursively(aside);
+                deleteCopy(directory.disk(), aside);
             }
         }
         long first = Math.max(fromOffset, view.localStartOffset());
@@ -71,6 +71,15 @@ public final class AbandonedRecords {
                 view.logEndOffset() - 1,
                 committed > 0 ? "of which at least " + committed + " were committed" : "which may have been committed",
                 aside);
+    }
+
+    /** Must not hide why the truncation has failed. */
+    private static void deleteCopy(Disk disk, Path aside) {
+        try {
+            disk.deleteRecursively(aside);
+        } catch (IOException e) {
+            LOG.warn("Cannot delete the needless copy {}: {}", aside, e.getMessage());
+        }
     }
 
     /** Returns the new directory, which is durable. */
