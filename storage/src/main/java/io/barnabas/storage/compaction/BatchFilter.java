@@ -193,7 +193,7 @@ final class BatchFilter {
         try (var cursor = DirtyKeys.keysOf(batch)) {
             while (cursor.advance()) {
                 recordsRead++;
-                if (batch.isControl() || stays(cursor, DirtyKeys.offsetOf(cursor, batch), isKnown, tombstonesGo)) {
+                if (batch.isControl() || stays(cursor, batch.compactionOffsetOf(cursor), isKnown, tombstonesGo)) {
                     kept.add(cursor);
                 }
             }

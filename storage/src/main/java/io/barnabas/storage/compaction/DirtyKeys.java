@@ -62,16 +62,6 @@ final class DirtyKeys {
         return cursor;
     }
 
-    /**
-     * The offset by which a compaction orders a record. Nobody has checked the offsets within an uncompressed batch, and
-     * a record that claims a later one would outlive its tombstone.
-     */
-    static long offsetOf(RecordCursor record, RecordBatch batch) {
-        return batch.count() == batch.lastOffsetDelta() + 1
-                ? batch.baseOffset() + record.index()
-                : Math.min(record.offset(), batch.lastOffset());
-    }
-
     /** False once the map is full. */
     private boolean take(RecordBatch batch) throws IOException {
         if (batch.isControl()) {
@@ -79,7 +69,7 @@ final class DirtyKeys {
         } else if (!transactions.isAborted(batch)) {
             try (var cursor = keysOf(batch)) {
                 while (cursor.advance()) {
-                    long offset = offsetOf(cursor, batch);
+                    long offset = batch.compactionOffsetOf(cursor);
                     replaced.read(batch, offset);
                     if (cursor.hasKey() && offset >= plan.firstDirtyOffset()) {
                         if (map.isFull()) {

@@ -81,7 +81,8 @@ final class DeletedRecords {
                     var key = ByteBuffer.allocate(cursor.key().remaining())
                             .put(cursor.key().duplicate())
                             .flip();
-                    heapBytes += tombstones.put(key, cursor.offset()) == null ? ENTRY_BYTES + key.remaining() : 0;
+                    long offset = batch.compactionOffsetOf(cursor);
+                    heapBytes += tombstones.put(key, offset) == null ? ENTRY_BYTES + key.remaining() : 0;
                 }
                 if (heapBytes > maxHeapBytes) {
                     mark();
@@ -113,7 +114,7 @@ final class DeletedRecords {
             while (cursor.advance()) {
                 if (cursor.hasKey()
                         && cursor.hasValue()
-                        && cursor.offset() < tombstones.getOrDefault(cursor.key(), -1L)) {
+                        && batch.compactionOffsetOf(cursor) < tombstones.getOrDefault(cursor.key(), -1L)) {
                     numbers.set(firstNumber + cursor.index());
                 }
             }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.record.Compression;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.storage.repair.RangePiece;
@@ -72,6 +73,37 @@ class DeletedRecordsTest {
 
         assertEquals(RangePiece.noneBefore(55), deleted.removeFrom(partAt(0)));
         assertEquals(60, deleted.removeFrom(partAt(55)).endOffset());
+    }
+
+    @Test
+    void aValueThatClaimsALaterOffsetStaysDeleted() throws IOException {
+        assertEquals(1, recordsKept(claiming(0, 50, new byte[1]), claiming(1, 0, null)));
+    }
+
+    @Test
+    void aTombstoneThatClaimsALaterOffsetDeletesNoLaterValue() throws IOException {
+        assertEquals(2, recordsKept(claiming(0, 50, null), claiming(1, 0, new byte[1])));
+    }
+
+    private static int recordsKept(RangePiece... parts) throws IOException {
+        var deleted = new DeletedRecords(offset -> parts[(int) offset], batch -> true, 0, parts.length);
+        deleted.search(parts.length, 1_000);
+        int kept = 0;
+        for (var part : parts) {
+            for (var batch : new RecordBatches(deleted.removeFrom(part).batches())) {
+                kept += batch.count();
+            }
+        }
+        return kept;
+    }
+
+    /** One uncompressed record, whose offset delta an append does not check. */
+    private static RangePiece claiming(long offset, int delta, byte[] value) {
+        var builder = new RecordBatchBuilder().baseOffset(offset);
+        builder.append(1, new byte[1], value);
+        // The delta follows the record's length, attributes and timestamp.
+        var batch = builder.build().put(RecordBatch.HEADER_SIZE_BYTES + 3, (byte) (delta << 1));
+        return new RangePiece(offset, offset + 1, batch, Long.MAX_VALUE);
     }
 
     private RangePiece partAt(long offset) {

@@ -321,6 +321,16 @@ public final class RecordBatch {
     }
 
     /**
+     * The offset by which a compaction orders a record. Nobody has checked the offsets within an uncompressed batch, and
+     * a record that claims a later one would outlive its tombstone.
+     */
+    public long compactionOffsetOf(RecordCursor record) {
+        return count() == lastOffsetDelta() + 1
+                ? baseOffset() + record.index()
+                : Math.min(record.offset(), lastOffset());
+    }
+
+    /**
      * Iterates over the records without their keys, values and headers, but makes the same checks as {@link #cursor}.
      */
     public RecordCursor walk() {
