@@ -148,6 +148,10 @@ final class ReplicaRepair {
                             lost.removeIf(
                                     range -> range.endOffset() <= log.view().localStartOffset());
                             history.add(log.partition(), dropped, RepairState.GIVEN_UP);
+                            if (!dropped.isEmpty()) {
+                                // If such a segment is put back with a flaw, no start may take that for a torn write.
+                                onDisk(() -> context.logs().checkpointUnlessFull(log.directory()));
+                            }
                         },
                         context.thread());
     }

@@ -53,7 +53,10 @@ public final class BatchesBehindDamage {
             return true;
         }
         long statedBytes = RecordBatch.statedSizeBytes(header(position), 0);
-        return position + statedBytes > file.sizeBytes() && statedBytes <= MAX_TORN_BYTES && endOfRecords(position) < 0;
+        return header(position).get(MAGIC_AT) == RecordBatch.MAGIC
+                && position + statedBytes > file.sizeBytes()
+                && statedBytes <= MAX_TORN_BYTES
+                && endOfRecords(position) < 0;
     }
 
     public boolean isIntactAt(int position) throws IOException {
@@ -91,7 +94,8 @@ public final class BatchesBehindDamage {
                 } else if (doubtful < 0 || end.offset <= header(doubtful).getLong(0)) {
                     // If these come first by their offsets, the earlier find has a raised one.
                     doubtful = position;
-                    doubtfulEnd = end.offset;
+                    // Only the first batch counts, because the last may have a raised offset.
+                    doubtfulEnd = behind(new Place(position, 0)).offset;
                 }
             }
             position = end.position + 1;

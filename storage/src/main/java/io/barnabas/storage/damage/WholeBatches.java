@@ -173,10 +173,7 @@ public final class WholeBatches {
     /** Only a batch behind a gap can have too high an offset. */
     private boolean overlapsSuccessor(Header header) throws IOException {
         var successor = header.baseOffset > nextOffset ? headerAt(header.endPosition) : null;
-        return successor != null
-                && nextOffset < successor.baseOffset
-                && successor.baseOffset < header.nextOffset
-                && hasValidChecksum(successor);
+        return successor != null && nextOffset < successor.baseOffset && successor.baseOffset < header.nextOffset;
     }
 
     private boolean hasNoGapBehind(Header header) throws IOException {
@@ -193,7 +190,7 @@ public final class WholeBatches {
         return ++searches > MAX_RANGES
                 ? indexed
                 : new BatchesBehindDamage(reads, indexed, segment.baseOffset())
-                        .after(new BatchesBehindDamage.Place(position, nextOffset), -1)
+                        .after(new BatchesBehindDamage.Place(position, nextOffset), endOffset - 1)
                         .map(BatchesBehindDamage.Place::position)
                         .orElse(indexed);
     }

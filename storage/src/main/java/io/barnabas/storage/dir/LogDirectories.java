@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.MetaProperties;
+import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.OpenFiles;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -66,6 +67,16 @@ public final class LogDirectories {
         return opened;
     }
 
+    /** Whoever has created the directory may not have forced it. Its parent may be closed to us. */
+    private static void forceName(Disk disk, Path path) {
+        var parent = path.toAbsolutePath().getParent();
+        try {
+            disk.forceDirectory(parent == null ? path : parent);
+        } catch (IOException e) {
+            LOG.debug("Cannot force the parent of {}", path, e);
+        }
+    }
+
     private static Opened open(LogDirectory directory, int nodeId, String clusterId) {
         var disk = directory.disk();
         var path = directory.path();
@@ -74,6 +85,8 @@ public final class LogDirectories {
             if (!disk.exists(path)) {
                 LOG.info("Log directory {} not found, creating it.", path);
                 disk.createDurably(path);
+            } else if (!disk.exists(path.resolve(LOCK_FILE))) {
+                forceName(disk, path);
             }
             if (!disk.isDirectory(path)) {
                 throw new IOException(path + " is not a directory");

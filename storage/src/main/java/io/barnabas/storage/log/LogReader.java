@@ -184,11 +184,10 @@ final class LogReader {
             return recent;
         }
         var segment = view.segment(index);
-        var exact = startingAt(segment, offset, view.sizeBytes(index));
-        if (exact == null
-                && view.damage().firstBetween(segment.baseOffset(), offset).isPresent()) {
+        if (view.damage().firstBetween(segment.baseOffset(), offset).isPresent()) {
             return behindDamage(view.extentAt(segment.baseOffset()), offset);
         }
+        var exact = startingAt(segment, offset, view.sizeBytes(index));
         var place = exact != null ? exact : segment.find(offset, view.sizeBytes(index));
         if (exact == null && place != null) {
             ensureInOrder(view, index, place, offset);

@@ -101,11 +101,10 @@ final class ExpectedSegments {
             expected.add(0L);
         }
         list.damage().ranges().forEach(range -> expected.add(range.segmentOffset()));
-        if (expected.isEmpty()) {
-            return;
-        }
+
         var present = new TreeSet<Long>();
         names.forEach(name -> SegmentNames.baseOffset(name, SegmentNames.LOG).ifPresent(present::add));
+        expected.addAll(orphanedBetween(present));
         var all = new TreeSet<>(present);
         all.addAll(expected);
         for (long base : expected) {
@@ -116,6 +115,18 @@ final class ExpectedSegments {
                 standIn(base);
             }
         }
+    }
+
+    /** An index may outlive the note of its segment. Only a compaction removes segments from the middle of a log. */
+    private List<Long> orphanedBetween(NavigableSet<Long> present) {
+        return present.size() < 2
+                ? List.of()
+                : names.stream()
+                        .flatMap(name -> SegmentNames.baseOffset(name, SegmentNames.INDEX).stream()
+                                .boxed())
+                        .filter(base -> present.first() < base && base < present.last() && !present.contains(base))
+                        .filter(base -> isSealed && !log.compacted().getAsBoolean())
+                        .toList();
     }
 
     /**

@@ -65,6 +65,9 @@ public final class LogLoader {
         long logStart = settleStart(found.endOffset());
         long nextOffset = Math.max(logStart, found.endOffset());
         completeEpochs(logStart, nextOffset);
+        if (segments.get(0).baseOffset() > 0 && !names.contains(LeaderEpochs.FILE)) {
+            confirmFirstSegment();
+        }
         var damage = loadProducers(found, logStart, nextOffset, trusted.hasNoProducers(last()));
         if (saved.lastRun().stoppedCleanly()) {
             // A log that nobody uses needs no descriptors.
@@ -139,6 +142,17 @@ public final class LogLoader {
             }
         }
         return Math.max(start, segments.get(0).baseOffset());
+    }
+
+    /** Keeps the next start from missing an earlier segment. A full disk must not stop this one. */
+    private void confirmFirstSegment() throws IOException {
+        try {
+            epochs.ensureFile();
+        } catch (IOException e) {
+            if (!log.directory().isFullOrOutOfDescriptors(e)) {
+                throw e;
+            }
+        }
     }
 
     private void completeEpochs(long logStart, long nextOffset) throws IOException {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
@@ -289,6 +290,47 @@ class IntactBatchesAtStartTest {
         log = StoredLogs.log(store, 0);
 
         assertEquals(state, state());
+    }
+
+    @Test
+    void aSegmentThatIsMissingWithItsNoteLeavesNoSilentGap() throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        log.flush(NOW);
+        log.listSegments();
+        append(2);
+        log.skipTo(4, NOW);
+        append(1);
+        end(RunEnding.UNKNOWN);
+        disk.lose(file(2));
+        disk.lose(file(2).resolveSibling(new SegmentList.RollNote(2, 2L * BATCH_BYTES).fileName()));
+
+        assertOpens("end 2, holes [], aside [4]");
+    }
+
+    @Test
+    void bytesWithoutAHeaderAreNoTornBatch() throws IOException {
+        append(3);
+        end(RunEnding.PROCESS_ENDED);
+        disk.overwrite(file(0), BATCH_BYTES, new byte[BATCH_BYTES]);
+        flip(0, 1, LENGTH, 1);
+
+        assertOpens("end 3, holes [1..2], aside []");
+    }
+
+    @Test
+    void aLogThatAStartHasContinuedEmptyKeepsItsNextBatches() throws IOException {
+        append(3);
+        log.advanceLogStart(2);
+        store.checkpoint();
+        end(RunEnding.UNKNOWN);
+        disk.cut(file(0), 0);
+        open();
+        append(1);
+        store.checkpoint();
+        end(RunEnding.UNKNOWN);
+
+        assertOpens("end 3, holes [], aside []");
     }
 
     private void loseUnflushedBatches(int position) throws IOException {

@@ -137,6 +137,19 @@ class InterruptedChangesTest {
         verify(disk.killProcess(), (store, log) -> assertEquals(END, log.view().logEndOffset()), "after a kill");
     }
 
+    @Test
+    void aLogDirectoryThatWasJustCreatedSurvives() throws IOException {
+        for (int crash = 0; crash < CRASHES_A_STEP; crash++) {
+            var disk = new SimulatedDisk();
+            disk.createDirectory(DIRECTORY);
+            run(disk, this::fill, Integer.MAX_VALUE, (store, log) -> log.flush(NOW));
+            verify(
+                    disk.crash(random),
+                    (store, log) -> assertEquals(END, log.view().logEndOffset()),
+                    "at first");
+        }
+    }
+
     private void fill(LogStore store, PartitionLog log) throws IOException {
         for (int offset = 0; offset < END; offset += SEGMENT_OFFSETS) {
             log.skipTo(offset, NOW);

@@ -15,12 +15,14 @@ import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.repair.BatchWalks;
 import io.barnabas.storage.repair.LogCheck;
 import io.barnabas.storage.repair.RangePiece;
@@ -207,6 +209,21 @@ class RepairSourcesTest {
         var found = changeFirstSegment(bytes -> bytes[plain().remaining() + Long.BYTES - 1] = 2);
 
         assertEquals(List.of("1..2"), found);
+        var read = (Chunk.FileRange)
+                log.read(2, 1, ReadIsolation.LOG_END, true).records().chunks().get(0);
+        read.source().release();
+        assertEquals(2L * plain().remaining(), read.position());
+    }
+
+    @Test
+    void batchesBetweenZerosAndADamagedEndAreFound() throws IOException {
+        closeSegmentWith(0, 1, 2, 3);
+        var found = changeFirstSegment(bytes -> {
+            Arrays.fill(bytes, 0, 20, (byte) 0);
+            Arrays.fill(bytes, 3 * plain().remaining(), bytes.length, (byte) 0);
+        });
+
+        assertEquals(List.of("0..1", "3..4"), found);
     }
 
     @Test

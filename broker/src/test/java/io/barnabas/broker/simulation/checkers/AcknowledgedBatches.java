@@ -114,6 +114,18 @@ public final class AcknowledgedBatches {
         });
     }
 
+    /** Called before each start. What the last file has lost at its end leaves no hole. */
+    public void forgetLostEnd(SimulatedDisk disk) {
+        var files = segmentsIn(disk, directory());
+        var last = files.isEmpty() ? "" : files.get(files.size() - 1);
+        batches.descendingKeySet().stream()
+                .filter(offset -> last.contains(batches.get(offset).substring(MAGIC_POSITION)))
+                .findFirst()
+                .ifPresent(found -> batches.tailMap(found, false)
+                        .keySet()
+                        .removeIf(offset -> !owed.contains(offset) && !behindTear.contains(offset)));
+    }
+
     private boolean hasTopicId(SimulatedDisk disk) {
         try {
             return PartitionMetadataFile.read(disk, directory()).isPresent();

@@ -5,14 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.simulation.checkers.AcknowledgedBatches;
 import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.broker.simulation.machines.EventQueue;
 import io.barnabas.broker.simulation.machines.SimulatedCluster;
 import io.barnabas.broker.simulation.machines.SimulatedMachine;
+import io.barnabas.broker.simulation.machines.SimulatedNode;
 import io.barnabas.broker.simulation.machines.SimulatedTime;
 import io.barnabas.broker.simulation.machines.WorkWatcher;
+import io.barnabas.storage.file.OwnFile;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 final class SingleNodeRun implements WorkWatcher {
     private static final int STARTS = 5;
+    private static final long MARKERS_MS = 30;
 
     private final SimulatedTime time;
     private final EventQueue events;
@@ -32,9 +36,12 @@ final class SingleNodeRun implements WorkWatcher {
     /** After so many more changes of its disk, the process is killed; never if negative. */
     private long countdown = -1;
 
+    private long startedMs;
+
     SingleNodeRun(SimulatedTime time) {
         this.time = time;
         this.events = time.events();
+        this.startedMs = events.nowMs();
         var configs = new TreeMap<String, String>();
         configs.put("log.initial.task.delay.ms", "0");
         configs.put("log.flush.offset.checkpoint.interval.ms", events.oneOf(List.of("700", "60000")));
@@ -71,11 +78,13 @@ final class SingleNodeRun implements WorkWatcher {
             sometimes(0.4, SingleReplica::putSegmentBack);
             sometimes(0.4, SingleReplica::injure);
             sometimes(0.1, SingleReplica::injure);
-            if (losesPower && !isClean) {
+            if ((losesPower || hasEndedBeforeItsMarkers()) && !isClean) {
                 topics.forEach(SingleReplica::lostPower);
             } else if (!isClean) {
                 topics.forEach(SingleReplica::wasKilled);
             }
+            topics.forEach(SingleReplica::forgetLostEnd);
+            startedMs = events.nowMs();
             machine.start();
             time.await("the node leads", () -> topics.stream().allMatch(SingleReplica::leads));
             topics.forEach(SingleReplica::checkBounds);
@@ -91,6 +100,13 @@ final class SingleNodeRun implements WorkWatcher {
             topic.awaitWhole();
             topic.audit();
         }
+    }
+
+    /** The next start must then assume a power loss. */
+    private boolean hasEndedBeforeItsMarkers() {
+        return events.nowMs() - startedMs < MARKERS_MS
+                && !Stream.of(OwnFile.BOOT, OwnFile.BOOT_STAMP)
+                        .allMatch(file -> machine.disk().exists(SimulatedNode.LOG_DIR.resolve(file.fileName())));
     }
 
     private void sometimes(double probability, Consumer<SingleReplica> action) {

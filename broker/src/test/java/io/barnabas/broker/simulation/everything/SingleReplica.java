@@ -163,6 +163,10 @@ final class SingleReplica {
         acknowledged.wasKilled(machine.disk());
     }
 
+    void forgetLostEnd() {
+        acknowledged.forgetLostEnd(machine.disk());
+    }
+
     void checkBounds() {
         var view = replica().log().view();
         acknowledged.checkBounds(machine.disk(), view);
