@@ -186,7 +186,12 @@ public final class BatchesBehindDamage {
     }
 
     private boolean maySearch(int position) {
-        return hasHeaderAt(position) && checkedBytes <= (long) MAX_PASSES * file.sizeBytes();
+        return hasHeaderAt(position) && !hasGivenUp();
+    }
+
+    /** Whether false headers have ended a search, which may then have missed intact batches. */
+    public boolean hasGivenUp() {
+        return checkedBytes > (long) MAX_PASSES * file.sizeBytes();
     }
 
     private boolean hasHeaderAt(int position) {

@@ -27,25 +27,27 @@ final class RecoveryCut implements AutoCloseable {
         this.aside = new SetAsideLog(log.directory(), log.partition());
     }
 
-    /** Does all that needs space, and leaves the log as it is. Returns false if there is too little. */
+    /** Does all that needs space, and leaves the log as it is. Returns false if a cut could delete intact batches. */
     boolean prepare() throws IOException {
         if (log.isCopy()) {
             return true;
         }
         try {
-            copyIntactBatches(flawed.segment().baseOffset(), flawed.end());
+            boolean hasAll = copyIntactBatches(flawed.segment().baseOffset(), flawed.end());
             for (long base : laterBases) {
-                copyIntactBatches(base, new BatchesBehindDamage.Place(0, base));
+                hasAll &= copyIntactBatches(base, new BatchesBehindDamage.Place(0, base));
             }
-            kept = aside.force();
-            return true;
+            if (hasAll) {
+                kept = aside.force();
+                return true;
+            }
         } catch (IOException e) {
             if (e instanceof ForceFailedException || !log.directory().isFullOrOutOfDescriptors(e)) {
                 throw e;
             }
-            aside.delete();
-            return false;
         }
+        aside.delete();
+        return false;
     }
 
     /** The flaw goes last, so that a crash leaves the same cut to the next start. */
@@ -77,13 +79,14 @@ final class RecoveryCut implements AutoCloseable {
                 kept);
     }
 
-    /** Whole segments do not just move, because bad bytes in them would keep people from reading the stray log. */
-    private void copyIntactBatches(long base, BatchesBehindDamage.Place from) throws IOException {
+    /** Returns whether it has found all. Whole segments do not just move, because bad bytes would stop readers of the stray log. */
+    private boolean copyIntactBatches(long base, BatchesBehindDamage.Place from) throws IOException {
         try (var file = log.disk().open(log.file(base, SegmentNames.LOG))) {
-            new BatchesBehindDamage(file::read, (int) Math.min(file.size(), Integer.MAX_VALUE), base)
-                    .forEachFrom(from, aside::append);
+            var search = new BatchesBehindDamage(file::read, (int) Math.min(file.size(), Integer.MAX_VALUE), base);
+            search.forEachFrom(from, aside::append);
+            aside.endSegment();
+            return !search.hasGivenUp();
         }
-        aside.endSegment();
     }
 
     static void deleteSegment(LogToLoad log, long base) throws IOException {

@@ -167,14 +167,14 @@ final class SegmentsLoad {
         return recovery.passFlaw();
     }
 
-    /** Returns false if there is no space for the stray log. The batches then stay where they are, behind damage. */
+    /** Returns false if the stray log cannot be made. The batches then stay where they are, behind damage. */
     private boolean cut(SegmentRecovery recovery) throws IOException {
         boolean isLoss = beginLoss(recovery.end().offset());
         try (var cut = new RecoveryCut(log, expected, recovery, later)) {
             if (!cut.prepare()) {
                 loss = Optional.of(
                         new Loss("is damaged at offset " + recovery.end().offset()
-                                + ", and the disk has no space to set the later records aside. They stay in the log"));
+                                + ", and the later records could not be set aside. They stay in the log"));
                 return false;
             }
             var made = cut.make();

@@ -233,6 +233,29 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void bytesThatCouldNotBeSearchedAreNotCut() throws IOException {
+        append(1);
+        var falseHeaders = ByteBuffer.allocate(100 * BATCH_BYTES);
+        while (falseHeaders.hasRemaining()) {
+            falseHeaders.put(batch().putLong(0, 9).putInt(Long.BYTES, falseHeaders.remaining()));
+        }
+        StoredLogs.append(
+                log,
+                new RecordBatchBuilder().append(NOW, null, falseHeaders.array()).build(),
+                0,
+                AppendOrigin.CLIENT,
+                NOW);
+        append(2);
+        end(RunEnding.UNKNOWN);
+        disk.overwrite(file(0), BATCH_BYTES, new byte[BATCH_BYTES]);
+        long sizeBytes = disk.sizeBytes(file(0));
+        open();
+
+        assertEquals(sizeBytes, disk.sizeBytes(file(0)));
+        assertTrue(log.view().damage().hidesRecords() && store.hasLostRecords());
+    }
+
+    @Test
     void aQuietLogIsFlushedAfterAWhile() throws IOException {
         var flush = new QuietLogFlush(store);
         append(3);
