@@ -5,10 +5,11 @@ import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.security.principal.ForeignBuilder;
 import io.barnabas.protocol.message.ApiKey;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 
 /**
@@ -16,7 +17,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
  * has answered. A health check that only connects does not reach the plugin. Used on the connection's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a close.
-final class PrincipalGate extends ChannelInboundHandlerAdapter {
+final class PrincipalGate extends ChannelDuplexHandler {
     private final ForeignBuilder builder;
     private final Connection connection;
     private final ClosingLog closings;
@@ -69,9 +70,22 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
         context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         context.fireChannelRead(frame);
         frames.resume();
-        context.pipeline().remove(HeldFlushes.class);
+        allowFlushes(context);
         if (hasClientLeft) {
             frames.closeForClient();
+        }
+    }
+
+    /** TLS closes a connection only when its close_notify is flushed, or after a timeout. */
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        allowFlushes(context);
+        context.close(promise);
+    }
+
+    private static void allowFlushes(ChannelHandlerContext context) {
+        if (context.pipeline().get(HeldFlushes.class) != null) {
+            context.pipeline().remove(HeldFlushes.class);
         }
     }
 

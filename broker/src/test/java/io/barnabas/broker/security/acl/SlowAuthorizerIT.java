@@ -54,6 +54,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SlowAuthorizerIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int VERSION = 9;
+    private static final int TLS_ALERT = 21;
 
     @TempDir
     static Path moods;
@@ -163,6 +164,23 @@ class SlowAuthorizerIT {
         await().atMost(PATIENCE).until(() -> Files.exists(moods.resolve("blocked-" + topic)));
         Files.delete(block);
         await().atMost(PATIENCE).untilAsserted(() -> assertEquals((long) clients * records, endOffset(topic)));
+    }
+
+    @Test
+    void aClientWhosePrincipalCannotBeBuiltGetsCloseNotify() throws Exception {
+        var unwritable = moods.resolve(HeldPrincipalBuilder.BUILT);
+        Files.deleteIfExists(unwritable);
+        Files.createDirectory(unwritable);
+        try (var tcp = connect("PLAINTEXT", "BUILT_SSL", null)) {
+            tcp.setSoTimeout((int) PATIENCE.toMillis());
+            var socket = (SSLSocket) tls.getSocketFactory().createSocket(tcp, "localhost", tcp.getPort(), false);
+            // Later versions hide the type of a record.
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            send(socket, List.of(RawClient.frame(new ApiVersionsRequest(), 0, 0)));
+            assertEquals(TLS_ALERT, tcp.getInputStream().read());
+        } finally {
+            Files.delete(unwritable);
+        }
     }
 
     private static Socket connect(String protocol) throws Exception {
