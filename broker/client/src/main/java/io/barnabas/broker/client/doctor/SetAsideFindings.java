@@ -34,7 +34,8 @@ record SetAsideFindings(HealthCheck.HealthFacts facts) {
                 List.of(
                         Remedy.run(
                                 "If no other replica had them, consumers no longer get them. List these stray logs, and"
-                                        + " make a topic of them with \"barnabas topic restore TOPIC --as NAME\".",
+                                        + " make a topic of them with \"barnabas topic restore TOPIC --as NAME"
+                                        + " --partitions N\".",
                                 "topic",
                                 "strays"),
                         Remedy.byHand("If you do not need them, delete the directories.")));
