@@ -204,7 +204,10 @@ final class SegmentsLoad {
         if (isAsAtStop || log.isCopy()) {
             return false;
         }
-        log.directory().markers().unmarkIntact();
+        // The marker does not vouch for a stray log that a running broker takes back.
+        if (saved.lastRun().keptPageCache()) {
+            log.directory().markers().unmarkIntact();
+        }
         return true;
     }
 }

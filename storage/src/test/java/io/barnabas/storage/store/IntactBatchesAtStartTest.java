@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
@@ -253,6 +254,21 @@ class IntactBatchesAtStartTest {
 
         assertEquals(sizeBytes, disk.sizeBytes(file(0)));
         assertTrue(log.view().damage().hidesRecords() && store.hasLostRecords());
+    }
+
+    @Test
+    void aTornStrayLogThatIsTakenBackIsNoLossOfTheOthers() throws IOException {
+        append(3);
+        disk.cut(file(0), 3 * BATCH_BYTES - 1);
+        store.putAsideStray(log.partition());
+        log.directory().markers().markIntact();
+        store.strays().claim(Map.of(store.strays().list().get(0).path().toString(), StoredLogs.TOPIC_ID));
+        store.create(StoredLogs.partition(0), PLAIN);
+        store.abandon();
+
+        assertOpens("end 2, holes [], aside []");
+        assertEquals(
+                RunEnding.PROCESS_ENDED, log.directory().markers().lastRun().ending());
     }
 
     @Test

@@ -38,6 +38,8 @@ record SetAsideFindings(HealthCheck.HealthFacts facts) {
                                         + " --partitions N\".",
                                 "topic",
                                 "strays"),
-                        Remedy.byHand("If you do not need them, delete the directories.")));
+                        Remedy.byHand(
+                                "Without another replica, new records get these offsets again. Rewind the groups that had read beyond the cut, or they skip the new ones."),
+                        Remedy.byHand("If you do not need the records, delete the directories.")));
     }
 }
