@@ -245,12 +245,17 @@ final class ExpectedSegments {
         } else if (hasBadBytes || sizeBytes > segment.sizeBytes()) {
             found.addAll(damageOf(new WholeBatches.Extent(segment, sizeBytes, nextBase)));
         }
+        // An earlier start may have ended before it could note why it has made an empty segment.
+        boolean isGone = missing.contains(base)
+                || (segment.sizeBytes() == 0
+                        && sizeBytes > 0
+                        && !names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX)));
         boolean mayHaveHadAborts = listed == null
-                ? missing.contains(base) || names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX))
+                ? isGone || names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX))
                 : listed.aborts() > 0;
         // The start cannot fill the index of a damaged log, because it might miss markers.
         boolean isDamaged = !found.isEmpty() || !list.damage().isEmpty();
-        if ((isReindexed || missing.contains(base)) && mayHaveHadAborts && isDamaged) {
+        if ((isReindexed || isGone) && mayHaveHadAborts && isDamaged) {
             found.add(DamagedRange.ofFiles(base, DamageCause.TRANSACTION_INDEX));
         }
     }

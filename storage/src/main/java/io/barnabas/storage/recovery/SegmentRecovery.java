@@ -230,7 +230,7 @@ final class SegmentRecovery implements AutoCloseable {
      * Whether a batch is intact and continues the log. The CRC does not cover the base offset, so damage there shows
      * only as offsets that go back, in this batch or in the next.
      */
-    private static boolean follows(BatchScan scan, long expected, long segmentBase) throws IOException {
+    private boolean follows(BatchScan scan, long expected, long segmentBase) throws IOException {
         var batch = scan.batch();
         return batch.crcIsValid()
                 && batch.baseOffset() >= expected
@@ -239,8 +239,9 @@ final class SegmentRecovery implements AutoCloseable {
                 && (batch.baseOffset() == expected || !overlapsSuccessor(scan, expected));
     }
 
-    private static boolean overlapsSuccessor(BatchScan scan, long expected) throws IOException {
+    private boolean overlapsSuccessor(BatchScan scan, long expected) throws IOException {
         long successor = scan.peekBaseOffset();
-        return expected < successor && successor <= scan.batch().lastOffset();
+        long last = scan.batch().lastOffset();
+        return nextBase <= last || (expected < successor && successor <= last);
     }
 }

@@ -52,6 +52,9 @@ final class JournalRecovery {
 
     private long restored;
 
+    /** Batches that follow each other without a gap. */
+    private record BatchRun(long fromOffset, long endOffset) {}
+
     private interface LogLookup {
         /** Null if the batches of this partition are skipped. */
         PartitionLog find(TopicIdPartition partition) throws IOException;
@@ -87,6 +90,8 @@ final class JournalRecovery {
         }
         if (hasRest) {
             fillHoles();
+            replaceDamagedEnds();
+            listDamage();
             setRestAside();
         }
         if (entries > 0) {
@@ -137,6 +142,59 @@ final class JournalRecovery {
             }
         } finally {
             repairs.values().forEach(JournalRepair::close);
+        }
+    }
+
+    /** Unlike a new segment, this needs no room. It is possible if the journal has all from a hole to the log's end. */
+    private void replaceDamagedEnds() throws IOException {
+        var runs = new LinkedHashMap<PartitionLog, BatchRun>();
+        replay(this::restoredLog, (log, batch) -> {
+            long first = batch.getLong(0);
+            long end = first + batch.getInt(LAST_DELTA_AT) + 1;
+            var run = runs.remove(log);
+            if (run != null && run.endOffset() == first) {
+                runs.put(log, new BatchRun(run.fromOffset(), end));
+            } else if (mayReplaceFrom(log, first)) {
+                runs.put(log, new BatchRun(first, end));
+            }
+        });
+        runs.entrySet()
+                .removeIf(
+                        run -> run.getValue().endOffset() < run.getKey().view().logEndOffset());
+        for (var run : runs.entrySet()) {
+            try {
+                run.getKey().truncateTo(run.getValue().fromOffset(), nowMs);
+            } catch (CorruptRecordsException e) {
+                LOG.warn("The journal cannot replace the damaged end of {}: {}", run.getKey(), e.getMessage());
+            }
+        }
+        replay(partition -> runs.containsKey(restoredLog(partition)) ? restoredLog(partition) : null, this::restore);
+        for (var log : runs.keySet()) {
+            log.flush(nowMs);
+        }
+    }
+
+    /** The journal still has the records that were deleted or compacted. */
+    private static boolean mayReplaceFrom(PartitionLog log, long offset) {
+        return offset >= Math.max(log.compactionReach(), log.view().localStartOffset())
+                && log.view()
+                        .damage()
+                        .firstBetween(offset, offset + 1)
+                        .filter(hole -> hole.fromOffset() == offset)
+                        .isPresent();
+    }
+
+    /** The logs are flushed now, so the next start would not read their closed segments again. */
+    private void listDamage() throws StorageException {
+        for (var log : named) {
+            try {
+                if (!log.view().damage().isEmpty()) {
+                    log.listSegments();
+                }
+            } catch (StorageException e) {
+                directory.ensureOnline();
+                LOG.debug("The damage of {} is listed when the disk has room", log, e);
+            }
         }
     }
 

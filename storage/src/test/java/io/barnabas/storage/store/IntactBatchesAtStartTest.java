@@ -372,6 +372,50 @@ class IntactBatchesAtStartTest {
         assertOpens("end 3, holes [], aside []");
     }
 
+    @Test
+    void aRaisedOffsetAtTheEndOfASegmentDoesNotHideTheNextOne() throws IOException {
+        append(3);
+        log.skipTo(3, NOW);
+        append(3);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 2, 6, 1);
+
+        assertOpens("end 6, holes [2..3], aside []");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"0; end 8, holes [], aside []", "1; end 9, holes [2..3], aside [2]"})
+    void theJournalNeedsNoRoomIfItHasTheWholeEndOfALog(int unjournaled, String state) throws IOException {
+        log.reconfigure(DURABLE);
+        append(8);
+        log.reconfigure(PLAIN);
+        append(unjournaled);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 2, VALUE, 1);
+        disk.usableBytes(0);
+
+        assertOpens(state);
+        disk = disk.crash(new Random(1));
+        assertOpens(state);
+    }
+
+    @Test
+    void aSecondStartStillMissesTheAbortsOfADeletedSegment() throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        append(1);
+        flush();
+        end(RunEnding.PROCESS_ENDED);
+        disk.lose(file(0));
+        for (int start = 0; start < 2; start++) {
+            assertOpens("end 3, holes [0..2], aside []");
+            assertTrue(log.view().damage().lacksAborts(0), "start " + start);
+            end(RunEnding.PROCESS_ENDED);
+        }
+    }
+
     private void loseUnflushedBatches(int position) throws IOException {
         append(5);
         log.skipTo(5, NOW);
