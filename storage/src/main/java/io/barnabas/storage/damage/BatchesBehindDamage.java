@@ -98,7 +98,10 @@ public final class BatchesBehindDamage {
                     doubtfulEnd = behind(new Place(position, 0)).offset;
                 }
             }
-            position = end.position + 1;
+            // A power loss may leave a gigabyte of zeros, which is too much to parse at each byte.
+            position = hasHeaderAt(end.position)
+                    ? file.indexOf(RecordBatch.MAGIC, end.position + 1 + MAGIC_AT) - MAGIC_AT
+                    : end.position;
         }
         return doubtful >= 0 && header(doubtful).getLong(0) <= reachedOffset ? doubtful : -1;
     }

@@ -43,6 +43,20 @@ final class FileWindow {
         }
     }
 
+    /** The first position of a byte from a position on; the file's size if there is none. */
+    int indexOf(byte value, int from) throws IOException {
+        var bytes = window.array();
+        for (int at = from; at < sizeBytes; at = start + window.limit()) {
+            readAhead(at, at + 1);
+            for (int i = at - start, end = window.limit(); i < end; i++) {
+                if (bytes[i] == value) {
+                    return start + i;
+                }
+            }
+        }
+        return sizeBytes;
+    }
+
     long checksum(int from, int end) throws IOException {
         var crc = new CRC32C();
         for (int at = from, bytes; at < end; at += bytes) {
