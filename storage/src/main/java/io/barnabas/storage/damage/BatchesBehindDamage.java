@@ -148,7 +148,7 @@ public final class BatchesBehindDamage {
     }
 
     /** Where a batch ends, of which the length or something else has changed; −1 if that is not in the file. */
-    private int endOfBatch(int position) throws IOException {
+    int endOfBatch(int position) throws IOException {
         if (!hasHeaderAt(position)) {
             return -1;
         }

@@ -184,7 +184,9 @@ public final class WholeBatches {
     private int nextStart(int position, Header header) throws IOException {
         int indexed = indexedAfter(position);
         if (header != null && (header.endPosition == indexed || headerAt(header.endPosition) != null)) {
-            return Math.min(indexed, header.endPosition);
+            // A changed length may lead to a later batch by chance.
+            int end = new BatchesBehindDamage(reads, file.sizeBytes(), segment.baseOffset()).endOfBatch(position);
+            return Math.min(indexed, end < 0 ? header.endPosition : end);
         }
         // A search for each of many damaged places could read a large file again and again.
         return ++searches > MAX_RANGES

@@ -16,6 +16,7 @@ import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.LogDamage;
 import io.barnabas.storage.segment.BatchTail;
 import io.barnabas.storage.segment.Segment;
+import io.barnabas.storage.segment.SegmentNames;
 
 /**
  * The segments of a log, and the operations by which the log's owner changes them: stage, write, roll, truncate,
@@ -221,6 +222,11 @@ final class SegmentChain {
 
     /** Removes all records and continues with an empty log at an offset. Durable when it returns. */
     void restartAt(long offset, long nowMs, long deleteMs) throws IOException {
+        var file = active().log();
+        if (segments.length == 1 && active().sizeBytes() == 0 && offset < firstOffset() && file.exists()) {
+            // The journal's replay does this. Without any file, the next start would begin at 0, where no entry fits.
+            context.disk().rename(file.path(), context.path().resolve(SegmentNames.name(offset, SegmentNames.LOG)));
+        }
         retire(all(), deleteMs);
         segments = new Segment[] {Segment.create(context.directory().files(), context.path(), offset, nowMs)};
         // The log has no records, so only the name of the new segment's file tells this offset after a restart.

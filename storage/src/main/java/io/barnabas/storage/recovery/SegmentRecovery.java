@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.barnabas.protocol.damage.DamageCause;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.damage.BatchesBehindDamage;
 import io.barnabas.storage.damage.BatchesBehindDamage.Place;
 import io.barnabas.storage.damage.DamagedRange;
@@ -180,7 +181,10 @@ final class SegmentRecovery implements AutoCloseable {
         var scan = new BatchScan(channel, start.position(), sizeBytes, READ.get());
         long expected = start.offset();
         int reported = start.position();
-        while (scan.nextHeader() && load(scan) && follows(scan, expected, segment.baseOffset())) {
+        while (scan.nextHeader()
+                && load(scan)
+                && follows(scan, expected, segment.baseOffset())
+                && !isRaisedAboveFlush(scan.batch(), expected)) {
             var batch = scan.batch();
             // Only an index entry leads to a batch behind damage.
             boolean isBehindDamage = start.position() > 0 && scan.position() == start.position();
@@ -199,6 +203,16 @@ final class SegmentRecovery implements AutoCloseable {
         }
         log.scannedBytes().accept(scan.position() - reported);
         return new Place(scan.position(), expected);
+    }
+
+    /** The last batch has no successor that shows a raised base offset, but the flushed offset may tell where it ended. */
+    private boolean isRaisedAboveFlush(RecordBatch batch, long expected) {
+        long gap = batch.baseOffset() - expected;
+        return gap > 0
+                && nextBase == Long.MAX_VALUE
+                && batch.nextOffset() - gap == flushedOffset
+                && batch.baseOffset() != flushedOffset
+                && !log.compacted().getAsBoolean();
     }
 
     /** A changed length must not make the start allocate a large buffer. */

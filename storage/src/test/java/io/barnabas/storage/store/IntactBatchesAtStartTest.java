@@ -416,6 +416,16 @@ class IntactBatchesAtStartTest {
         }
     }
 
+    @Test
+    void aRaisedOffsetOfTheLastFlushedBatchDoesNotMoveTheEnd() throws IOException {
+        append(3);
+        flush();
+        end(RunEnding.UNKNOWN);
+        flip(0, 2, 5, 1);
+
+        assertOpens("end 3, holes [2..3], aside []");
+    }
+
     private void loseUnflushedBatches(int position) throws IOException {
         append(5);
         log.skipTo(5, NOW);

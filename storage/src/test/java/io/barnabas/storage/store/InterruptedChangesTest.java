@@ -111,6 +111,7 @@ class InterruptedChangesTest {
                     (store, log) -> log.truncateFullyAndStartAt(1, NOW));
             var disk = killed.killProcess();
             var flushed = StoredLogs.log(open(disk), 0);
+            assertTrue(flushed.view().logEndOffset() > 0, "The log has forgotten its offset");
             flushed.flush(NOW);
             verify(
                     disk.crash(random),

@@ -249,6 +249,14 @@ class RepairSourcesTest {
         }
     }
 
+    @Test
+    void aLengthThatLeadsToALaterBatchHidesNone() throws IOException {
+        closeSegmentWith(0, 1, 2);
+
+        assertEquals(List.of("0..1"), changeFirstSegment(bytes -> ByteBuffer.wrap(bytes)
+                .putInt(Long.BYTES, 2 * plain().remaining() - 12)));
+    }
+
     private void closeSegmentWith(long... offsets) throws IOException {
         for (long offset : offsets) {
             StoredLogs.append(log, plain().putLong(0, offset).putInt(12, 0), 0, AppendOrigin.REPLICATION, NOW);
