@@ -186,12 +186,13 @@ final class SegmentsLoad {
 
     /** No batch tells where such a log ends, so the name of a new segment must. That end may be too low. */
     private void closeBehindHole(Segment damaged) throws IOException {
+        damaged.seal();
+        damaged.force(true);
+        // Without the boot marker, only the list keeps the next start from taking the hole for a torn batch.
+        expected.saveDamage();
         if (beginLoss(endOffset)) {
             loss = Optional.of(new Loss("ends with damaged records, before offset " + endOffset));
         }
-        damaged.seal();
-        damaged.force(true);
-        expected.saveDamage();
         var next = Segment.create(log.directory().files(), log.path(), endOffset, log.nowMs());
         next.createFiles();
         log.disk().forceDirectory(log.path());

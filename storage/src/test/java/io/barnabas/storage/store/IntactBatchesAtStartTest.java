@@ -118,6 +118,23 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void aDamagedEndStaysKnownIfItsStartIsKilled() throws IOException {
+        append(3);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 2, VALUE, 1);
+        var killed = new ArrayList<SimulatedDisk>();
+        disk.beforeEachOperation((operation, path) -> {
+            if (killed.isEmpty() && disk.content(DATA.resolve("barnabas-boot")).isEmpty()) {
+                killed.add(disk.snapshot());
+            }
+        });
+        storeOnDisk().abandon();
+        disk = killed.get(0);
+
+        assertOpens("end 3, holes [2..3], aside []");
+    }
+
+    @Test
     void theJournalOfAnotherLogDecidesNothing() throws IOException {
         append(4);
         log = store.create(StoredLogs.partition(1), DURABLE);
