@@ -174,7 +174,11 @@ final class ExpectedSegments {
     /** Whether a segment was complete on stable storage, so that a crash does not explain any flaw in it. */
     boolean wasComplete(long base) {
         // One that an operator has put back before the listed ones is older still.
-        return closed.ceilingKey(base) != null || !list.damage().inSegment(base).isEmpty();
+        return closed.ceilingKey(base) != null;
+    }
+
+    List<DamagedRange> knownDamageIn(long base) {
+        return list.damage().inSegment(base);
     }
 
     boolean isMissing(long base) {

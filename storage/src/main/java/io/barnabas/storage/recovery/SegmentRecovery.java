@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.RecordBatch;
@@ -143,9 +144,12 @@ final class SegmentRecovery implements AutoCloseable {
         return bytes;
     }
 
-    Segment finish() throws IOException {
-        long damagedEnd =
-                holes.stream().mapToLong(DamagedRange::endOffset).max().orElse(-1);
+    /** An unfinished repair leaves known damage without bad bytes. */
+    Segment finish(List<DamagedRange> known) throws IOException {
+        long damagedEnd = Stream.concat(holes.stream(), known.stream())
+                .mapToLong(DamagedRange::endOffset)
+                .max()
+                .orElse(-1);
         for (var aborted : knownAborts) {
             // If its marker is given up, nothing else tells that the transaction was aborted.
             if (aborted.firstOffset() < aborted.lastOffset() && aborted.lastOffset() < damagedEnd) {

@@ -130,7 +130,7 @@ final class SegmentsLoad {
         var learning = isReindexed && hasStoredEpochs && !later.isEmpty() ? epochs.copyTo(log.path()) : epochs;
         try (var recovery = new SegmentRecovery(log, base, nextBase(), saved.flushedOffset(), learning)) {
             while (settleNextFlaw(recovery)) {}
-            var segment = recovery.finish();
+            var segment = recovery.finish(expected.knownDamageIn(base));
             segments.add(segment);
             endOffset = recovery.end().offset();
             if (later.isEmpty()) {

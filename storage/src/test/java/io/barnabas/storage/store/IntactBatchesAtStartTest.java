@@ -21,6 +21,7 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class IntactBatchesAtStartTest {
         store.abandon();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"PROCESS_ENDED,false,1", "PROCESS_ENDED,false,4", "UNKNOWN,true,1", "UNKNOWN,true,4"})
     void oneChangedBitCostsOneBatch(RunEnding ending, boolean isFlushed, int damaged) throws IOException {
@@ -132,6 +134,23 @@ class IntactBatchesAtStartTest {
         disk = killed.get(0);
 
         assertOpens("end 3, holes [2..3], aside []");
+    }
+
+    @Test
+    void knownDamageDoesNotVouchForTheRestOfItsSegment() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, VALUE, 1);
+        open();
+        log.listSegments();
+        log.skipTo(5, NOW);
+        append(1);
+        log.directory().markers().unmarkIntact();
+        end(RunEnding.UNKNOWN);
+        disk.filesIn(log.path(), "-0-" + 5 * BATCH_BYTES + ".deleted").forEach(disk::lose);
+        disk.cut(file(0), 4 * BATCH_BYTES);
+
+        assertOpens("end 4, holes [1..2], aside [5]");
     }
 
     @Test
