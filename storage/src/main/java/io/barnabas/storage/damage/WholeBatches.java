@@ -91,6 +91,9 @@ public final class WholeBatches {
             var header = headerAt(position);
             if (header == null || !isIntact(header)) {
                 position = nextStart(position, header);
+            } else if (position > nextPosition && header.baseOffset == nextOffset && !hasNoGapBehind(header)) {
+                // The bad bytes have reached its base offset, which now is that of the batch before it.
+                position = header.endPosition;
             } else if (overlapsSuccessor(header)) {
                 // Either base offset may be the wrong one, but a lowered one leaves a gap behind its batch.
                 var successor = headerAt(header.endPosition);

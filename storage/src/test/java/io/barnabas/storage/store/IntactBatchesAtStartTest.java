@@ -19,6 +19,8 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.LogCheck;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +153,18 @@ class IntactBatchesAtStartTest {
         disk.cut(file(0), 4 * BATCH_BYTES);
 
         assertOpens("end 4, holes [1..2], aside [5]");
+    }
+
+    @Test
+    void zerosThatReachTheNextBaseOffsetMoveNoBatch() throws IOException {
+        log.reconfigure(LogConfig.builder().indexIntervalBytes(0).build());
+        append(4);
+        disk.overwrite(file(0), 0, new byte[BATCH_BYTES + Long.BYTES]);
+        var check = new LogCheck(new BatchWalks(log, false), Optional.empty());
+        check.checkSegment(0);
+        check.mark();
+
+        assertEquals("end 4, holes [0..2], aside []", state());
     }
 
     @Test
