@@ -91,7 +91,7 @@
     <jacoco.version>0.8.16</jacoco.version>
     <surefire.version>3.5.4</surefire.version>
     <!-- JVM options of the tests. Profiles add more. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m</test.jvm.args>
     <!-- The profile "coverage" sets it during the build. -->
     <test.jvm.agent/>
     <!-- Most tests end before the second compiler pays off, and it would take a core from the other fork. -->
