@@ -77,7 +77,8 @@ public final class BatchesBehindDamage {
 
     private int search(Place damage, long reachedOffset) throws IOException {
         int batchEnd = endOfBatch(damage.position);
-        if (batchEnd >= 0 && behind(new Place(batchEnd, damage.offset + 1)) != null) {
+        var following = batchEnd < 0 ? null : behind(new Place(batchEnd, damage.offset + 1));
+        if (following != null && !goesBackAt(following, damage.offset)) {
             return batchEnd;
         }
         // The first batches that are followed by more damage, or by the rest of a record that contains them.
@@ -89,7 +90,9 @@ public final class BatchesBehindDamage {
                 end = next;
             }
             if (end.position > position) {
-                if (goesOnAt(end)) {
+                // So few bytes are the beginning of a torn batch, unless they are the end of the damaged one.
+                boolean isBeforeTear = file.sizeBytes() - end.position < Long.BYTES && batchEnd != file.sizeBytes();
+                if (goesOnAt(end) || isBeforeTear) {
                     return doubtfulEnd <= header(position).getLong(0) ? doubtful : position;
                 } else if (doubtful < 0 || end.offset <= header(doubtful).getLong(0)) {
                     // If these come first by their offsets, the earlier find has a raised one.
@@ -100,7 +103,7 @@ public final class BatchesBehindDamage {
             }
             // A power loss may leave a gigabyte of zeros, which is too much to parse at each byte.
             position = hasHeaderAt(end.position)
-                    ? file.indexOf(RecordBatch.MAGIC, end.position + 1 + MAGIC_AT) - MAGIC_AT
+                    ? file.indexOf(RecordBatch.MAGIC, Math.max(end.position, position + 1) + MAGIC_AT) - MAGIC_AT
                     : end.position;
         }
         return doubtful >= 0 && header(doubtful).getLong(0) <= reachedOffset ? doubtful : -1;
@@ -203,6 +206,11 @@ public final class BatchesBehindDamage {
 
     private ByteBuffer header(int position) throws IOException {
         return file.slice(position, RecordBatch.HEADER_SIZE_BYTES);
+    }
+
+    /** Whether an intact batch with an earlier offset follows, so that the one before it may have a raised one. */
+    private boolean goesBackAt(Place end, long lowestOffset) throws IOException {
+        return behind(end) == null && behind(new Place(end.position, lowestOffset + 2)) != null;
     }
 
     /** Whether the file ends at a place, or has the next offset there. Batches in a record are followed by its rest. */

@@ -13,6 +13,7 @@ import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.damage.WholeSegment;
 import io.barnabas.storage.epoch.EpochStart;
+import io.barnabas.storage.file.ForceFailedException;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.ProducerRebuild;
@@ -137,7 +138,7 @@ public final class DamagedSegments {
         try {
             return log.producers.earlier(log.localStartOffset, Math.max(offset, log.localStartOffset), nowMs);
         } catch (IOException e) {
-            throw log.context.directory().failUnlessOutOfDescriptors("Cannot read the producers of " + owner, e);
+            throw owner.readFailed(offset, e);
         }
     }
 
@@ -174,7 +175,10 @@ public final class DamagedSegments {
             log.rebuildProducers(log.chain.nextOffset(), nowMs);
         } catch (IOException e) {
             log.producers.stopAt(log.localStartOffset);
-            throw log.context.directory().failUnlessFull("Cannot read the producers of " + owner, e);
+            // The producers stay unknown, so the next attempt can begin anew.
+            throw e instanceof ForceFailedException
+                    ? log.failed("rebuild the producers of", e)
+                    : owner.readFailed(unknownFrom.getAsLong(), e);
         } finally {
             log.publish();
         }

@@ -54,6 +54,9 @@ final class EpochRebuild {
         try (var headers = headers(segment)) {
             int position = 0;
             while (headers != null && headers.next()) {
+                if (headers.baseOffset() < segment.baseOffset()) {
+                    return false;
+                }
                 if (headers.baseOffset() >= endOffset) {
                     return true;
                 }

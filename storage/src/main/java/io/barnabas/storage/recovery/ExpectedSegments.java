@@ -271,9 +271,22 @@ final class ExpectedSegments {
 
     /** Adds what was found to the file, if there is space. Otherwise the scan finds it again. */
     void saveDamage() throws IOException {
+        save(list.segments(), list.damage().with(found));
+    }
+
+    /** Takes what a shortened log has lost off the list. After a crash, it would be applied to the records that come next. */
+    void forgetBehind(Segment active, long endOffset, LogDamage damage) throws IOException {
+        long base = active.baseOffset();
+        if (closed.ceilingKey(base) != null
+                || list.damage().firstBetween(endOffset, Long.MAX_VALUE).isPresent()) {
+            save(List.copyOf(closed.headMap(base).values()), damage);
+        }
+    }
+
+    private void save(List<ListedSegment> segments, LogDamage damage) throws IOException {
         isUpToDate = false;
         try {
-            new SegmentList(list.segments(), list.damage().with(found)).write(log.disk(), directory);
+            new SegmentList(segments, damage, list.beforeDamage()).write(log.disk(), directory);
         } catch (IOException e) {
             if (!logDirectory.isFullOrOutOfDescriptors(e)) {
                 throw e;

@@ -62,13 +62,14 @@ public final class LogLoader {
             // These are only the epochs of the segments that were read through. Others may lie between them.
             epochs.clear();
         }
-        long logStart = settleStart(found.endOffset());
+        long logStart = settleStart(found.endOffset(), names.contains(LeaderEpochs.FILE));
         long nextOffset = Math.max(logStart, found.endOffset());
         completeEpochs(logStart, nextOffset);
         if (segments.get(0).baseOffset() > 0 && !names.contains(LeaderEpochs.FILE)) {
             confirmFirstSegment();
         }
         var damage = loadProducers(found, logStart, nextOffset, trusted.hasNoProducers(last()));
+        expected.forgetBehind(last(), nextOffset, damage);
         if (saved.lastRun().stoppedCleanly()) {
             // A log that nobody uses needs no descriptors.
             segments.forEach(Segment::discard);
@@ -106,7 +107,7 @@ public final class LogLoader {
     }
 
     /** Returns the log start offset. Afterwards, the log has a segment, and does not end before its start. */
-    private long settleStart(long endOffset) throws IOException {
+    private long settleStart(long endOffset, boolean hasEpochsFile) throws IOException {
         long start = saved.logStartOffset();
         if (endOffset < start && saved.lastRun().stoppedCleanly() && start > saved.reachedOffset()) {
             // After a clean shutdown a log never ends before its start offset. Trusting the checkpoint would delete all
@@ -136,7 +137,8 @@ public final class LogLoader {
         }
         if (segments.isEmpty()) {
             segments.add(Segment.create(log.directory().files(), log.path(), start, log.nowMs()));
-            if (start > 0) {
+            // Beside that file, a first segment that a power loss takes would not be missed.
+            if (start > 0 || (hasEpochsFile && saved.reachedOffset() > 0)) {
                 last().createFiles();
                 log.disk().forceDirectory(log.path());
             }

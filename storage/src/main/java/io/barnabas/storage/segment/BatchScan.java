@@ -90,7 +90,7 @@ public final class BatchScan {
 
     /** The base offset that follows the current batch; −1 if no header does. The current batch stays valid. */
     public long peekBaseOffset() throws IOException {
-        if (fileSize - nextPosition < RecordBatch.HEADER_SIZE_BYTES) {
+        if (fileSize - nextPosition < Long.BYTES) {
             return -1;
         }
         long at = nextPosition - bufferPosition;

@@ -45,6 +45,7 @@ final class JournalRecovery {
     private final Set<TopicIdPartition> elsewhere = new HashSet<>();
 
     private final Set<PartitionLog> named = new LinkedHashSet<>();
+    private final Map<PartitionLog, BatchBehindGap> doubtfulEnds = new HashMap<>();
     private final Map<PartitionLog, Loss> losses;
 
     /** Whether the journal may have batches that their logs still lack. */
@@ -79,7 +80,9 @@ final class JournalRecovery {
             }
         }
         long entries = replay(this::logOf, (log, batch) -> {
-            named.add(log);
+            if (named.add(log)) {
+                BatchBehindGap.endOf(log).ifPresent(last -> doubtfulEnds.put(log, last));
+            }
             hasRest |= !restore(log, batch);
         });
         // Flush all logs before the journal is deleted. Even a log that lost nothing may have its last records only in
@@ -306,7 +309,9 @@ final class JournalRecovery {
         if (first > view.logEndOffset()) {
             return false;
         }
-        if (last < view.logEndOffset()) {
+        if (doubtfulEnds.containsKey(log) && doubtfulEnds.get(log).belongsAt(batch)) {
+            doubtfulEnds.remove(log);
+        } else if (last < view.logEndOffset()) {
             // The epochs of a hole may be unknown, and the records behind it must stay.
             if (view.damage().firstBetween(first, last + 1).isPresent()) {
                 return false;

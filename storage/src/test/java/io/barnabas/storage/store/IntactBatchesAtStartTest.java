@@ -168,6 +168,72 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void theDamageOfRecordsThatAreGoneHidesNoNewOnes() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 3, VALUE, 1);
+        open();
+        log.listSegments();
+        end(RunEnding.PROCESS_ENDED);
+        disk.cut(file(0), BATCH_BYTES);
+        open();
+        append(4);
+        end(RunEnding.PROCESS_ENDED);
+
+        assertOpens("end 5, holes [], aside []");
+    }
+
+    @Test
+    void aNegativeBaseOffsetDoesNotEndTheStart() throws IOException {
+        append(3);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 0, 0, 0x80);
+
+        assertOpens("end 3, holes [0..1], aside []");
+    }
+
+    @Test
+    void theBatchesBetweenZerosAndAFewTornBytesStay() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        disk.overwrite(file(0), BATCH_BYTES, new byte[BATCH_BYTES]);
+        disk.cut(file(0), 4 * BATCH_BYTES + 3);
+
+        assertOpens("end 4, holes [1..2], aside []");
+    }
+
+    @Test
+    void aRaisedBaseOffsetBehindDamageHidesNoLaterBatch() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, VALUE, 1);
+        flip(0, 2, 6, 1);
+
+        assertOpens("end 5, holes [1..3], aside []");
+    }
+
+    @Test
+    void aTornHeaderShowsARaisedBaseOffsetBeforeIt() throws IOException {
+        append(4);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, 6, 1);
+        disk.cut(file(0), 2 * BATCH_BYTES + Long.BYTES);
+
+        assertOpens("end 2, holes [1..2], aside []");
+    }
+
+    @Test
+    void theJournalShowsARaisedBaseOffsetOfTheLastBatch() throws IOException {
+        log.reconfigure(DURABLE);
+        append(4);
+        end(RunEnding.UNKNOWN);
+        flip(0, 1, 6, 1);
+        disk.cut(file(0), 2 * BATCH_BYTES);
+
+        assertOpens("end 4, holes [], aside []");
+    }
+
+    @Test
     void theJournalOfAnotherLogDecidesNothing() throws IOException {
         append(4);
         log = store.create(StoredLogs.partition(1), DURABLE);

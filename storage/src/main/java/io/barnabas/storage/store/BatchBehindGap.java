@@ -1,0 +1,44 @@
+package io.barnabas.storage.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.ReadIsolation;
+
+/**
+ * The last batch of a log, if offsets are missing just before it. No checksum covers its base offset, and no later batch
+ * contradicts that, so only the journal can show that damage has raised it.
+ */
+record BatchBehindGap(long gapOffset, long crc) {
+    static Optional<BatchBehindGap> endOf(PartitionLog log) throws IOException {
+        var view = log.view();
+        if (view.logEndOffset() <= view.localStartOffset()) {
+            return Optional.empty();
+        }
+        try {
+            var read = log.read(view.logEndOffset() - 1, 1, ReadIsolation.LOG_END, true);
+            var bytes = ByteBuffer.allocate(read.records().sizeBytes());
+            read.copyTo(bytes);
+            if (bytes.capacity() == 0) {
+                return Optional.empty();
+            }
+            var last = new RecordBatch().wrap(bytes.flip(), 0);
+            long gapOffset = log.startOfGapBefore(last.baseOffset());
+            return log.compactionReach() <= gapOffset && gapOffset < last.baseOffset()
+                    ? Optional.of(new BatchBehindGap(gapOffset, last.crc()))
+                    : Optional.empty();
+        } catch (CorruptRecordsException endsWithHole) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the journal has this very batch where the gap begins. */
+    boolean belongsAt(ByteBuffer journalled) {
+        var batch = new RecordBatch().wrap(journalled, 0);
+        return batch.baseOffset() == gapOffset && batch.crc() == crc;
+    }
+}
