@@ -38,6 +38,11 @@ class DamageSimulation {
     }
 
     @Test
+    void aSegmentThatIsPutBackJustBeforeASwapIsNotReplaced() {
+        run(new SeedRange(1_798_995_707_020L, 1), DamageSimulation::putBack);
+    }
+
+    @Test
     void aCopyFromBeforeACompactionIsNotBelieved() {
         run(DamageSimulation::putBackOldCopy);
     }

@@ -284,9 +284,6 @@ public final class SegmentRewrite implements AutoCloseable {
             writer.finish(old.exists() ? Math.min(nowMs, old.lastModifiedMs()) : nowMs);
             prepareStray();
         });
-        if (presentBytes() != fileBytes) {
-            throw new CorruptRecordsException("somebody is changing the file");
-        }
         return true;
     }
 
@@ -331,6 +328,10 @@ public final class SegmentRewrite implements AutoCloseable {
             return false;
         }
         new DamagedSegments(log).learnEpochs(missedEpochs, truncations);
+        // An operator may be putting the file back.
+        if (presentBytes() != fileBytes) {
+            return false;
+        }
         // A swap that fails halfway is completed by the next start, so its files must stay.
         isInstalled = true;
         isInstalled = new DamagedSegments(log).replace(extent.segment(), repaired, left, aside, truncations, nowMs);
