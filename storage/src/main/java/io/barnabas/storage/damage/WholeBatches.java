@@ -180,8 +180,11 @@ public final class WholeBatches {
     }
 
     private boolean hasNoGapBehind(Header header) throws IOException {
-        var next = headerAt(header.endPosition);
-        return header.nextOffset == (next == null ? endOffset : next.baseOffset);
+        // The next batch may be cut short.
+        return header.nextOffset == endOffset
+                || (file.sizeBytes() - header.endPosition >= Long.BYTES
+                        && header.nextOffset
+                                == file.slice(header.endPosition, Long.BYTES).getLong(0));
     }
 
     private int nextStart(int position, Header header) throws IOException {

@@ -234,6 +234,18 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void aBatchBetweenARaisedOneAndACutOneStays() throws IOException {
+        append(4);
+        log.skipTo(4, NOW);
+        append(1);
+        end(RunEnding.CLEAN_STOP);
+        flip(0, 1, 7, 2);
+        disk.cut(file(0), 4 * BATCH_BYTES - 1);
+
+        assertOpens("end 5, holes [1..2, 3..4], aside []");
+    }
+
+    @Test
     void theJournalOfAnotherLogDecidesNothing() throws IOException {
         append(4);
         log = store.create(StoredLogs.partition(1), DURABLE);
