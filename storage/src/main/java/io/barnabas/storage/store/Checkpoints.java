@@ -96,7 +96,11 @@ public final class Checkpoints {
         try {
             var offsets = OffsetCheckpoint.read(directory.disk(), file);
             var stated = offsets.remove(CHECKSUM);
-            named.addAll(offsets.keySet());
+            for (var entry : offsets.keySet()) {
+                if (!entry.topic().endsWith(FLUSHED)) {
+                    named.add(entry);
+                }
+            }
             if (stated != null && stated != checksumOf(offsets)) {
                 throw CheckpointText.damaged(file, "it does not match its checksum");
             }
