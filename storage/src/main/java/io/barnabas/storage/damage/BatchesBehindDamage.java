@@ -109,16 +109,34 @@ public final class BatchesBehindDamage {
         return doubtful >= 0 && header(doubtful).getLong(0) <= reachedOffset ? doubtful : -1;
     }
 
-    /** Passes on everything from a place on that looks like an intact batch, with ascending offsets. */
-    public void forEachFrom(Place start, BatchSink sink) throws IOException {
+    /** The position of the first intact batch that begins in a range, whatever its offset; −1 if there is none. */
+    int firstIntact(int from, int end) throws IOException {
+        for (int at = from; at < end && maySearch(at); ) {
+            if (isIntactAt(at)) {
+                return at;
+            }
+            at = file.indexOf(RecordBatch.MAGIC, at + 1 + MAGIC_AT) - MAGIC_AT;
+        }
+        return -1;
+    }
+
+    /** The result is valid until the next call. Precondition: an intact batch begins there. */
+    ByteBuffer batchAt(int position) throws IOException {
+        return file.slice(position, (int) RecordBatch.statedSizeBytes(header(position), 0));
+    }
+
+    /** Passes on the intact batches from a place on whose offsets ascend, and leaves the bytes between them to {@code rest}. */
+    public void forEachFrom(Place start, BatchSink sink, DroppedBytes rest) throws IOException {
         for (var next = Optional.of(start); next.isPresent(); ) {
             var at = next.get();
             for (var end = behind(at); end != null && !isRaised(at, end); end = behind(at)) {
                 sink.accept(file.slice(at.position, end.position - at.position));
+                rest.keep(at.position, end.position);
                 at = end;
             }
             next = after(at, Long.MAX_VALUE);
         }
+        rest.dropRest();
     }
 
     /** No checksum covers a base offset. One that is too high would hide the batches behind it. */

@@ -234,6 +234,16 @@ public final class WholeBatches {
         return nextOffset;
     }
 
+    /** Where the current batch begins. */
+    public int position() {
+        return current.position;
+    }
+
+    /** Begins a search of the same file, for a caller that drops what this walk passes. */
+    public DroppedBytes newDroppedBytes() {
+        return new DroppedBytes(reads, file.sizeBytes(), segment.baseOffset(), nextPosition);
+    }
+
     /** How far the file was read. */
     public int nextPosition() {
         return nextPosition;

@@ -7,17 +7,23 @@ import java.util.NavigableSet;
 import java.util.Optional;
 
 import io.barnabas.storage.damage.BatchesBehindDamage;
+import io.barnabas.storage.damage.DroppedBytes;
 import io.barnabas.storage.file.ForceFailedException;
 import io.barnabas.storage.segment.SegmentNames;
 
-/** Ends a log at a flaw, while it is loaded. The intact batches behind the flaw become a stray log. */
+/**
+ * Ends a log at a flaw, while it is loaded. The intact batches behind the flaw become a stray log. Those that do not fit
+ * into the order of its offsets become a second one.
+ */
 final class RecoveryCut implements AutoCloseable {
     private final LogToLoad log;
     private final ExpectedSegments expected;
     private final SegmentRecovery flawed;
     private final NavigableSet<Long> laterBases;
     private final SetAsideLog aside;
+    private final SetAsideLog misfits;
     private Optional<Path> kept = Optional.empty();
+    private Optional<Path> keptMisfits = Optional.empty();
 
     RecoveryCut(LogToLoad log, ExpectedSegments expected, SegmentRecovery flawed, NavigableSet<Long> laterBases) {
         this.log = log;
@@ -25,6 +31,7 @@ final class RecoveryCut implements AutoCloseable {
         this.flawed = flawed;
         this.laterBases = laterBases;
         this.aside = new SetAsideLog(log.directory(), log.partition());
+        this.misfits = new SetAsideLog(log.directory(), log.partition());
     }
 
     /** Does all that needs space, and leaves the log as it is. Returns false if a cut could delete intact batches. */
@@ -39,6 +46,7 @@ final class RecoveryCut implements AutoCloseable {
             }
             if (hasAll) {
                 kept = aside.force();
+                keptMisfits = misfits.force();
                 return true;
             }
         } catch (IOException e) {
@@ -47,6 +55,7 @@ final class RecoveryCut implements AutoCloseable {
             }
         }
         aside.delete();
+        misfits.delete();
         return false;
     }
 
@@ -75,6 +84,9 @@ final class RecoveryCut implements AutoCloseable {
                         + ": the start has cut off " + bytes + " bytes at position " + at.position() + " of " + file
                         + (laterBases.isEmpty() ? "" : ", and " + laterBases.size() + " later segments")
                         + kept.map(path -> ". The intact batches among them are kept in " + path)
+                                .orElse("")
+                        + keptMisfits
+                                .map(path -> ". Intact batches whose offsets do not fit are kept in " + path)
                                 .orElse(""),
                 kept);
     }
@@ -82,10 +94,12 @@ final class RecoveryCut implements AutoCloseable {
     /** Returns whether it has found all. Whole segments do not just move, because bad bytes would stop readers of the stray log. */
     private boolean copyIntactBatches(long base, BatchesBehindDamage.Place from) throws IOException {
         try (var file = log.disk().open(log.file(base, SegmentNames.LOG))) {
-            var search = new BatchesBehindDamage(file::read, (int) Math.min(file.size(), Integer.MAX_VALUE), base);
-            search.forEachFrom(from, aside::append);
+            int fileBytes = (int) Math.min(file.size(), Integer.MAX_VALUE);
+            var rest = new DroppedBytes(file::read, fileBytes, base, from.position());
+            new BatchesBehindDamage(file::read, fileBytes, base).forEachFrom(from, aside::append, rest);
             aside.endSegment();
-            return !search.hasGivenUp();
+            rest.forEach(misfits::append);
+            return !rest.hasGivenUp();
         }
     }
 
@@ -102,6 +116,8 @@ final class RecoveryCut implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        aside.close();
+        try (misfits) {
+            aside.close();
+        }
     }
 }

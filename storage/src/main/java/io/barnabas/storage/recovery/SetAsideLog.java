@@ -13,7 +13,7 @@ import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.segment.SegmentNames;
 
-/** Writes a stray log with intact batches that a start cannot keep in their log. For one thread. */
+/** Writes a stray log with intact batches that a start or a repair cannot keep in their log. For one thread. */
 public final class SetAsideLog implements AutoCloseable {
     private final LogDirectory directory;
     private final TopicPartition partition;
@@ -33,12 +33,11 @@ public final class SetAsideLog implements AutoCloseable {
             path = directory.path().resolve(PartitionDirectory.strayName(partition, directory.newId()));
             directory.disk().createDirectory(path);
             directory.disk().write(path.resolve(OwnFile.SET_ASIDE.fileName()), new byte[0]);
-            directory.setAside().add(path);
         }
         return path;
     }
 
-    /** Batches must come in the order of their offsets. */
+    /** If the offsets go back, a load of the stray log ends there, and sets the rest aside again. */
     public void append(ByteBuffer batch) throws IOException {
         if (segment == null) {
             var name = SegmentNames.name(batch.getLong(batch.position()), SegmentNames.LOG);
@@ -63,11 +62,18 @@ public final class SetAsideLog implements AutoCloseable {
         if (path != null) {
             directory.disk().forceDirectory(path);
             directory.disk().forceDirectory(directory.path());
+            // A report reads each of these only once, so it must not see an unfinished one.
+            directory.setAside().add(path);
         }
+        return path();
+    }
+
+    /** Empty if nothing was kept. */
+    public Optional<Path> path() {
         return Optional.ofNullable(path);
     }
 
-    void delete() throws IOException {
+    public void delete() throws IOException {
         close();
         if (path != null) {
             directory.disk().deleteRecursively(path);

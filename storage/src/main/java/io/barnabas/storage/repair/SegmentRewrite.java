@@ -60,6 +60,7 @@ public final class SegmentRewrite implements AutoCloseable {
 
     // Null until there is something to write.
     private BatchWalks.Walk own;
+    private PassedBatches passed;
     private Segment repaired;
     private CleanedSegmentWriter writer;
     private Path aside;
@@ -211,6 +212,7 @@ public final class SegmentRewrite implements AutoCloseable {
             copyOwnBelow(
                     Math.min(piece.fromOffset(), first.hasNext() ? first.next().baseOffset() : Long.MAX_VALUE));
             for (var batch : batches) {
+                passed.noteReplacement(batch);
                 if (batch.count() > 0 || keepsEmpty.test(batch)) {
                     append(batch);
                 } else {
@@ -282,6 +284,7 @@ public final class SegmentRewrite implements AutoCloseable {
             fillAborts(earlier);
             var old = extent.segment().log();
             writer.finish(old.exists() ? Math.min(nowMs, old.lastModifiedMs()) : nowMs);
+            passed.setAside(view.localStartOffset());
             prepareStray();
         });
         return true;
@@ -314,7 +317,8 @@ public final class SegmentRewrite implements AutoCloseable {
     /** Bytes that could not be read may be of use to a person, unless others have replaced all of them. */
     private void prepareStray() throws IOException {
         var directory = log.directory();
-        if (hasBadBytes() && extent.segment().log().exists() && (!left.isEmpty() || hasAcceptedGap)) {
+        boolean staysMissing = hasBadBytes() && (!left.isEmpty() || hasAcceptedGap);
+        if ((staysMissing || passed.hasGivenUp()) && extent.segment().log().exists()) {
             aside = log.path().resolveSibling(PartitionDirectory.strayName(log.partition(), directory.newId()));
             directory.disk().createDirectory(aside);
             directory.disk().forceDirectory(directory.path());
@@ -355,11 +359,12 @@ public final class SegmentRewrite implements AutoCloseable {
             aborts.addAll(keptAborts());
         }
         own = reading(() -> walks.open(new Extent(extent.segment(), ownBytes, extent.endOffset())));
+        passed = new PassedBatches(log, own.batches());
         hasOwn = nextOwn();
     }
 
     private boolean nextOwn() throws IOException {
-        boolean hasNext = reading(own.batches()::next);
+        boolean hasNext = reading(passed::next);
         if (!own.batches().damage().stream().allMatch(view.damage()::includes)) {
             throw new CorruptRecordsException("the segment has further damage");
         }
@@ -473,6 +478,9 @@ public final class SegmentRewrite implements AutoCloseable {
             }
             if (repaired != null && !isInstalled) {
                 repaired.deleteFiles();
+            }
+            if (passed != null) {
+                passed.close(isInstalled);
             }
             if (aside != null && !isInstalled) {
                 log.directory().disk().delete(aside);

@@ -102,7 +102,10 @@ public record StrayLog(
             var scan = new BatchScan(channel, position, channel.size());
             LastBatch last = null;
             while (scan.next()) {
-                last = new LastBatch(scan.batch().nextOffset(), scan.batch().partitionLeaderEpoch());
+                // The offsets of batches that were set aside may go back.
+                if (last == null || scan.batch().nextOffset() > last.endOffset) {
+                    last = new LastBatch(scan.batch().nextOffset(), scan.batch().partitionLeaderEpoch());
+                }
             }
             return last;
         }

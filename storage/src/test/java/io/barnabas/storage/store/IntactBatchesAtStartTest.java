@@ -16,11 +16,13 @@ import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.BatchWalks;
 import io.barnabas.storage.repair.LogCheck;
+import io.barnabas.storage.repair.SegmentRewrite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class IntactBatchesAtStartTest {
     private static final long NOW = 1_000_000;
     private static final Path DATA = Path.of("/data");
+    private static final Path JOURNAL = DATA.resolve("barnabas-journal-0");
     private static final LogConfig PLAIN = LogConfig.builder().build();
     private static final LogConfig DURABLE =
             LogConfig.builder().durability(Durability.FSYNC).build();
@@ -48,6 +51,7 @@ class IntactBatchesAtStartTest {
     private SimulatedDisk disk = new SimulatedDisk();
     private LogStore store;
     private PartitionLog log;
+    private int leaderEpoch;
 
     @BeforeEach
     void create() throws IOException {
@@ -419,7 +423,7 @@ class IntactBatchesAtStartTest {
             disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
         }
 
-        assertOpens("end 1, holes [], aside [4, 6]");
+        assertOpens("end 1, holes [], aside [4, 6, 65538]");
     }
 
     @Test
@@ -554,6 +558,82 @@ class IntactBatchesAtStartTest {
         assertOpens("end 3, holes [2..3], aside []");
     }
 
+    @Test
+    void aRaisedOffsetThatIsBelievedCostsNoLaterBatch() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, 6, 1);
+        erase(2);
+
+        assertOpens("end 258, holes [], aside [3, 4]");
+    }
+
+    @Test
+    void aCutKeepsTheBatchThatAChangedLengthSkips() throws IOException {
+        append(5);
+        end(RunEnding.UNKNOWN);
+        lengthenOverNext(1);
+
+        assertOpens("end 1, holes [], aside [2, 3, 4]");
+    }
+
+    @Test
+    void anIntactBatchInAHoleThatIsGivenUpIsSetAside() throws IOException {
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        lengthenOverNext(1);
+        assertOpens("end 5, holes [1..3], aside []");
+        giveUpFirstSegment();
+
+        assertEquals("end 5, holes [], aside [2]", state());
+    }
+
+    @Test
+    void aRepairOfFilesKeepsTheBatchWhoseOffsetAnotherHasTaken() throws IOException {
+        append(4);
+        log.skipTo(4, NOW);
+        flip(0, 1, 7, 2);
+        erase(2);
+        var check = new LogCheck(new BatchWalks(log, false), Optional.empty());
+        check.checkSegment(0);
+        check.mark();
+        giveUpFirstSegment();
+
+        assertEquals("end 4, holes [], aside [3]", state());
+    }
+
+    @Test
+    void aBatchThatTheJournalReplacesIsNotSetAside() throws IOException {
+        log.reconfigure(DURABLE);
+        append(5);
+        end(RunEnding.PROCESS_ENDED);
+        lengthenOverNext(1);
+
+        assertOpens("end 5, holes [], aside []");
+    }
+
+    private void erase(int batch) {
+        disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
+    }
+
+    /** The changed record keeps the start from finding the true length. */
+    private void lengthenOverNext(int batch) {
+        var length = ByteBuffer.allocate(Integer.BYTES).putInt(2 * BATCH_BYTES - 12);
+        disk.overwrite(file(0), batch * BATCH_BYTES + Long.BYTES, length.array());
+        flip(0, batch, VALUE, 1);
+    }
+
+    private void giveUpFirstSegment() throws IOException {
+        new DamagedSegments(log).rollIfDamaged(NOW);
+        log.flush(NOW);
+        try (var rewrite = new SegmentRewrite(new BatchWalks(log, false), 0)) {
+            if (!rewrite.holes().isEmpty()) {
+                rewrite.acceptGap();
+            }
+            assertTrue(rewrite.finish(Optional.empty(), NOW) && rewrite.install(NOW));
+        }
+    }
+
     private void loseUnflushedBatches(int position) throws IOException {
         append(5);
         log.skipTo(5, NOW);
@@ -570,7 +650,7 @@ class IntactBatchesAtStartTest {
 
     private void append(int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            StoredLogs.append(log, batch(), 0, AppendOrigin.CLIENT, NOW);
+            StoredLogs.append(log, batch(), leaderEpoch, AppendOrigin.CLIENT, NOW);
             if (log.config().durability() == Durability.FSYNC) {
                 var commit = store.newGroupCommit();
                 commit.add(log);
@@ -600,9 +680,12 @@ class IntactBatchesAtStartTest {
     }
 
     private void flip(long baseOffset, int batch, int position, int mask) {
-        int at = batch * BATCH_BYTES + position;
-        byte old = disk.content(file(baseOffset)).orElseThrow()[at];
-        disk.overwrite(file(baseOffset), at, new byte[] {(byte) (old ^ mask)});
+        flip(file(baseOffset), batch * BATCH_BYTES + position, mask);
+    }
+
+    private void flip(Path file, int position, int mask) {
+        byte old = disk.content(file).orElseThrow()[position];
+        disk.overwrite(file, position, new byte[] {(byte) (old ^ mask)});
     }
 
     private LogStore storeOnDisk() {
