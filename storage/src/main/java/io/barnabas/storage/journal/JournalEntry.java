@@ -7,6 +7,7 @@ import java.util.zip.CRC32C;
 
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.record.RecordBatch;
 
 /**
  * One entry of a journal: either batches that were appended to a partition, with their offsets, or the offset that a
@@ -25,11 +26,14 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
     /** Size of the first fields of an entry: its length, its checksum and the sequence of the file. */
     static final int START_BYTES = 16;
 
+    /** Size of the fields before the name of the topic. */
+    static final int TOPIC_AT = 46;
+
     private static final int SIZE_BYTES = Integer.BYTES;
     private static final int CRC_AT = 4;
     private static final int SEQUENCE_AT = 8;
     private static final int TOPIC_ID_AT = 16;
-    private static final int TOPIC_AT = 46;
+    private static final int CUT_AT = 36;
 
     /** The part of an entry before the batches. {@link #seal} fills in the sequence and the checksum. */
     static ByteBuffer head(TopicIdPartition partition, long cutOffset, int batchesBytes) {
@@ -71,6 +75,35 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
                         && rest < Integer.MAX_VALUE - SIZE_BYTES
                 ? SIZE_BYTES + rest
                 : 0;
+    }
+
+    static long sequence(ByteBuffer start) {
+        return start.getLong(SEQUENCE_AT);
+    }
+
+    /** A quick test of whether an entry with batches may begin at a position, which has {@link #TOPIC_AT} bytes. */
+    static boolean mayHaveBatches(ByteBuffer bytes, int at) {
+        if (bytes.getLong(at + CUT_AT) != NO_CUT) {
+            return false;
+        }
+        int topicBytes = bytes.getShort(at + TOPIC_AT - Short.BYTES);
+        // No journal begins 2^32 files.
+        return topicBytes > 0
+                && bytes.getInt(at + SEQUENCE_AT) == 0
+                && bytes.getInt(at) >= TOPIC_AT - SIZE_BYTES + topicBytes + RecordBatch.HEADER_SIZE_BYTES;
+    }
+
+    /** Whether the lengths of the batches add up. */
+    boolean hasWholeBatches() {
+        long at = 0;
+        while (at + RecordBatch.HEADER_SIZE_BYTES <= batches.limit()) {
+            long sizeBytes = RecordBatch.statedSizeBytes(batches, (int) at);
+            if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || batches.getLong((int) at) < 0) {
+                return false;
+            }
+            at += sizeBytes;
+        }
+        return at == batches.limit();
     }
 
     /** Reads an entry. Returns null if the bytes are not a valid entry with this sequence. */

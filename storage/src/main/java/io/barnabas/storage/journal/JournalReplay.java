@@ -17,6 +17,9 @@ import io.barnabas.storage.dir.LogDirectory;
 public final class JournalReplay {
     private final LogDirectory directory;
     private final Map<TopicIdPartition, List<Cut>> cuts = new HashMap<>();
+    /** Where the replay of each file has ended. */
+    private final Map<Path, FileEnd> ends = new HashMap<>();
+
     private long position;
 
     public JournalReplay(LogDirectory directory) {
@@ -31,6 +34,10 @@ public final class JournalReplay {
 
     private record Cut(long position, long offset) {}
 
+    private record FileEnd(long position, long sequence) {
+        static final FileEnd NO_ENTRY = new FileEnd(0, EntriesBehindFlaw.ANY_SEQUENCE);
+    }
+
     private interface Reader {
         void read(JournalEntry entry) throws IOException;
     }
@@ -38,28 +45,74 @@ public final class JournalReplay {
     /** Reads the whole journal. Returns the number of entries. */
     public long run(Visitor visitor) throws IOException {
         var files = files(new ArrayList<>());
-        readAll(files, entry -> {
-            if (entry.cutOffset() != JournalEntry.NO_CUT) {
-                cuts.computeIfAbsent(entry.partition(), partition -> new ArrayList<>())
-                        .add(new Cut(position, entry.cutOffset()));
-            }
-        });
-        readAll(files, entry -> {
-            if (entry.cutOffset() == JournalEntry.NO_CUT) {
-                visitor.appended(entry.partition(), entry.batches(), voidFrom(entry.partition()));
-            }
-        });
+        readCuts(files);
+        for (var path : files) {
+            read(path, batchesTo(visitor));
+        }
         return position;
     }
 
-    private void readAll(List<Path> files, Reader reader) throws IOException {
+    /** Whether a file has entries with batches that the replay could not reach. Precondition: {@link #run} has returned. */
+    public boolean hasEntriesBehindFlaws() throws IOException {
+        var files = new ArrayList<Path>();
+        files.addAll(files(files));
+        for (var path : files) {
+            try (var channel = directory.disk().open(path)) {
+                if (search(path, channel).next() != null) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Like {@link #run}, but also visits the {@link EntriesBehindFlaw}, whose batches must not enter a log. */
+    public void runPastFlaws(Visitor visitor) throws IOException {
+        var notBegun = new ArrayList<Path>();
+        var files = files(notBegun);
+        readCuts(files);
+        for (var path : files) {
+            read(path, batchesTo(visitor));
+            readBehindFlaw(path, batchesTo(visitor));
+        }
+        for (var path : notBegun) {
+            readBehindFlaw(path, batchesTo(visitor));
+        }
+    }
+
+    private void readCuts(List<Path> files) throws IOException {
         position = 0;
         for (var path : files) {
             read(path, entry -> {
-                position++;
-                reader.read(entry);
+                if (entry.cutOffset() != JournalEntry.NO_CUT) {
+                    cuts.computeIfAbsent(entry.partition(), partition -> new ArrayList<>())
+                            .add(new Cut(position, entry.cutOffset()));
+                }
             });
         }
+        position = 0;
+    }
+
+    private Reader batchesTo(Visitor visitor) {
+        return entry -> {
+            if (entry.cutOffset() == JournalEntry.NO_CUT) {
+                visitor.appended(entry.partition(), entry.batches(), voidFrom(entry.partition()));
+            }
+        };
+    }
+
+    private void readBehindFlaw(Path path, Reader reader) throws IOException {
+        try (var channel = directory.disk().open(path)) {
+            var search = search(path, channel);
+            for (var entry = search.next(); entry != null; entry = search.next()) {
+                reader.read(entry);
+            }
+        }
+    }
+
+    private EntriesBehindFlaw search(Path path, FileChannel channel) throws IOException {
+        var end = ends.getOrDefault(path, FileEnd.NO_ENTRY);
+        return new EntriesBehindFlaw(channel, end.position, end.sequence);
     }
 
     private long voidFrom(TopicIdPartition partition) {
@@ -123,18 +176,19 @@ public final class JournalReplay {
                 var bytes = read(channel, at, sizeBytes);
                 var entry = bytes == null ? null : JournalEntry.read(bytes, sequence);
                 if (entry == null) {
-                    // The journal ends here. What follows is an incomplete entry, or one from an earlier use of the
-                    // file.
+                    // What follows is an incomplete or damaged entry, or one from an earlier use of the file.
                     return;
                 }
+                position++;
                 reader.read(entry);
                 at += sizeBytes;
+                ends.put(path, new FileEnd(at, sequence));
             }
         }
     }
 
     /** Returns null if the file ends too early. */
-    private static ByteBuffer read(FileChannel channel, long at, int sizeBytes) throws IOException {
+    static ByteBuffer read(FileChannel channel, long at, int sizeBytes) throws IOException {
         var bytes = ByteBuffer.allocate(sizeBytes);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, at + bytes.position()) < 0) {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.log.PartitionLog;
-import io.barnabas.storage.log.ReadIsolation;
 
 /**
  * The last batch of a log, if offsets are missing just before it. No checksum covers its base offset, and no later batch
@@ -19,19 +18,17 @@ record BatchBehindGap(long gapOffset, long crc) {
         if (view.logEndOffset() <= view.localStartOffset()) {
             return Optional.empty();
         }
+        var last = new StoredBatches(log).from(view.logEndOffset() - 1);
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
         try {
-            var read = log.read(view.logEndOffset() - 1, 1, ReadIsolation.LOG_END, true);
-            var bytes = ByteBuffer.allocate(read.records().sizeBytes());
-            read.copyTo(bytes);
-            if (bytes.capacity() == 0) {
-                return Optional.empty();
-            }
-            var last = new RecordBatch().wrap(bytes.flip(), 0);
-            long gapOffset = log.startOfGapBefore(last.baseOffset());
-            return log.compactionReach() <= gapOffset && gapOffset < last.baseOffset()
-                    ? Optional.of(new BatchBehindGap(gapOffset, last.crc()))
+            long baseOffset = last.get().baseOffset();
+            long gapOffset = log.startOfGapBefore(baseOffset);
+            return log.compactionReach() <= gapOffset && gapOffset < baseOffset
+                    ? Optional.of(new BatchBehindGap(gapOffset, last.get().crc()))
                     : Optional.empty();
-        } catch (CorruptRecordsException endsWithHole) {
+        } catch (CorruptRecordsException damagedBefore) {
             return Optional.empty();
         }
     }

@@ -79,12 +79,13 @@ final class JournalRecovery {
                 logs.put(log.partition(), log);
             }
         }
-        long entries = replay(this::logOf, (log, batch) -> {
+        var journal = new JournalReplay(directory);
+        long entries = journal.run(eachBatch(this::logOf, (log, batch) -> {
             if (named.add(log)) {
                 BatchBehindGap.endOf(log).ifPresent(last -> doubtfulEnds.put(log, last));
             }
             hasRest |= !restore(log, batch);
-        });
+        }));
         // Flush all logs before the journal is deleted. Even a log that lost nothing may have its last records only in
         // the page cache.
         for (var log : named) {
@@ -95,6 +96,8 @@ final class JournalRecovery {
             fillHoles();
             replaceDamagedEnds();
             listDamage();
+        }
+        if (hasRest || journal.hasEntriesBehindFlaws()) {
             setRestAside();
         }
         if (entries > 0) {
@@ -107,16 +110,19 @@ final class JournalRecovery {
         }
     }
 
-    /** Returns the number of entries. */
-    private long replay(LogLookup lookup, BatchVisitor visitor) throws IOException {
-        return new JournalReplay(directory).run((partition, batches, voidFrom) -> {
+    private void replay(LogLookup lookup, BatchVisitor visitor) throws IOException {
+        new JournalReplay(directory).run(eachBatch(lookup, visitor));
+    }
+
+    private static JournalReplay.Visitor eachBatch(LogLookup lookup, BatchVisitor visitor) {
+        return (partition, batches, voidFrom) -> {
             var log = batches.getLong(0) < voidFrom ? lookup.find(partition) : null;
             for (int at = 0; log != null && at < batches.limit() && batches.getLong(at) < voidFrom; ) {
                 int sizeBytes = BEFORE_SIZE_BYTES + batches.getInt(at + SIZE_AT);
                 visitor.visit(log, batches.slice(at, sizeBytes));
                 at += sizeBytes;
             }
-        });
+        };
     }
 
     private PartitionLog restoredLog(TopicIdPartition partition) {
@@ -204,8 +210,10 @@ final class JournalRecovery {
     /** The journal is deleted next, and may have the only copy. */
     private void setRestAside() throws IOException {
         var strays = new LinkedHashMap<PartitionLog, SetAsideLog>();
+        // Only the cluster metadata can vouch for a partition that is named behind a flaw.
+        LogLookup lookup = partition -> store.isCurrent(partition) ? logOf(partition) : restoredLog(partition);
         try {
-            replay(this::restoredLog, (log, batch) -> {
+            new JournalReplay(directory).runPastFlaws(eachBatch(lookup, (log, batch) -> {
                 long first = batch.getLong(0);
                 long end = first + batch.getInt(LAST_DELTA_AT) + 1;
                 var view = log.view();
@@ -215,14 +223,15 @@ final class JournalRecovery {
                 if (end > view.logEndOffset()
                         || view.damage()
                                 .firstBetween(Math.max(first, view.localStartOffset()), end)
-                                .isPresent()) {
+                                .isPresent()
+                        || isPassedOver(log, batch)) {
                     strays.computeIfAbsent(log, key -> new SetAsideLog(directory, log.partition()))
                             .append(batch);
                 }
-            });
+            }));
             for (var stray : strays.entrySet()) {
                 LOG.warn(
-                        "The journal has records of {} that do not fit into its damaged log. They are kept in {}",
+                        "The journal has records of {} that do not fit into its log. They are kept in {}",
                         stray.getKey(),
                         stray.getValue().force().orElseThrow());
             }
@@ -231,6 +240,14 @@ final class JournalRecovery {
                 stray.close();
             }
         }
+    }
+
+    /** Whether a log lacks a batch below its end, as behind a raised offset. Only a log with a flaw is read for that. */
+    private boolean isPassedOver(PartitionLog log, ByteBuffer batch) throws IOException {
+        return (doubtfulEnds.containsKey(log) || !log.view().damage().isEmpty())
+                && batch.getLong(0)
+                        >= Math.max(log.compactionReach(), log.view().localStartOffset())
+                && !new StoredBatches(log).has(batch);
     }
 
     private void noteLoss(PartitionLog log) {
@@ -318,6 +335,10 @@ final class JournalRecovery {
             }
             var known = log.epochAt(last);
             if (last < view.localStartOffset() || known.isEmpty() || known.getAsInt() >= epoch) {
+                return !isPassedOver(log, batch);
+            }
+            // Damage has lowered the epoch of this batch. The journal may lack the later ones, so they must stay.
+            if (log.latestEpoch().orElse(-1) >= epoch && new StoredBatches(log).has(batch)) {
                 return true;
             }
         }

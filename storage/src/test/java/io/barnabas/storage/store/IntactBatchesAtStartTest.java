@@ -612,6 +612,63 @@ class IntactBatchesAtStartTest {
         assertOpens("end 5, holes [], aside []");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "0; end 0, holes [], aside [0, 1, 2, 3]",
+                "14; end 0, holes [], aside [0, 1, 2, 3]",
+                "18; end 0, holes [], aside [1, 2, 3]",
+                "200; end 1, holes [], aside [2, 3]"
+            })
+    void theEntriesBehindAFlawOfTheJournalAreSetAside(int position, String state) throws IOException {
+        log.reconfigure(DURABLE);
+        append(4);
+        end(RunEnding.UNKNOWN);
+        disk.cut(file(0), 0);
+        flip(JOURNAL, position, 1);
+
+        assertOpens(state);
+        assertTrue(store.hasLostRecords());
+    }
+
+    @Test
+    void aFlawOfTheJournalCostsNothingIfTheLogIsWhole() throws IOException {
+        log.reconfigure(DURABLE);
+        append(4);
+        end(RunEnding.PROCESS_ENDED);
+        flip(JOURNAL, 200, 1);
+
+        assertOpens("end 4, holes [], aside []");
+        assertFalse(store.hasLostRecords());
+    }
+
+    @Test
+    void aRaisedOffsetDoesNotStandInForTheJournalsBatches() throws IOException {
+        append(2);
+        log.reconfigure(DURABLE);
+        append(2);
+        end(RunEnding.UNKNOWN);
+        flip(0, 1, 6, 1);
+        disk.cut(file(0), 2 * BATCH_BYTES);
+
+        assertOpens("end 258, holes [], aside [2, 3]");
+    }
+
+    @Test
+    void aLoweredEpochDoesNotMakeTheJournalCutLaterBatches() throws IOException {
+        append(1);
+        leaderEpoch = 1;
+        log.reconfigure(DURABLE);
+        append(2);
+        log.reconfigure(PLAIN);
+        append(2);
+        end(RunEnding.PROCESS_ENDED);
+        flip(0, 1, 15, 1);
+
+        assertOpens("end 5, holes [], aside []");
+    }
+
     private void erase(int batch) {
         disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
     }
