@@ -398,6 +398,7 @@ public final class LogStore implements AutoCloseable {
                 isRenamed = directory.renameOrDelete(log.path(), to);
             } else {
                 directory.disk().rename(log.path(), to);
+                StrayLogs.noteIfSetAside(directory, to);
             }
         } catch (IOException e) {
             log.abandon();

@@ -12,6 +12,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
@@ -98,7 +99,7 @@ final class NewLogs {
                     "The log of {} lost its topic id and parts of its records in a crash. It may belong to a deleted topic"
                             + " with the same name, so it is kept in a directory whose name ends with -stray",
                     log);
-            store.putAsideStray(partition);
+            setAside(log);
             return null;
         }
         LOG.warn(
@@ -109,6 +110,20 @@ final class NewLogs {
                 topicId);
         store.putAsideStray(partition);
         return null;
+    }
+
+    /** Its records may have been acknowledged, so the doctor must name it. The mark comes first, in case of a crash. */
+    private void setAside(PartitionLog log) throws StorageException {
+        var directory = log.directory();
+        try {
+            directory.disk().write(log.path().resolve(OwnFile.SET_ASIDE.fileName()), new byte[0]);
+            log.forceDirectory();
+        } catch (IOException e) {
+            if (!directory.isFullOrOutOfDescriptors(e)) {
+                throw directory.fail("Cannot mark " + log.path(), e);
+            }
+        }
+        store.putAsideStray(log.partition());
     }
 
     /**

@@ -68,7 +68,7 @@ public final class StrayLogs {
         return logs;
     }
 
-    /** Describes those that a start has cut off their logs, and that have records. Each is read only once. */
+    /** Describes those that a start or a repair has taken out of their logs, and that have records. Each is read only once. */
     public List<StrayLog> setAside() {
         var logs = new ArrayList<StrayLog>();
         for (var directory : store.online()) {
@@ -132,12 +132,18 @@ public final class StrayLogs {
     void found(LogDirectory directory, Path path) throws IOException {
         var file = path.resolve(CLAIM_FILE);
         var partition = PartitionDirectory.parseStray(path.getFileName().toString());
-        if (partition.isPresent() && directory.disk().exists(path.resolve(OwnFile.SET_ASIDE.fileName()))) {
-            directory.setAside().add(path);
+        if (partition.isPresent()) {
+            noteIfSetAside(directory, path);
         }
         if (partition.isPresent() && directory.disk().exists(file)) {
             var topicId = new String(directory.disk().readAll(file), StandardCharsets.UTF_8);
             claims.put(new Claim(topicId, partition.get().partition()), new Location(directory, path, partition.get()));
+        }
+    }
+
+    static void noteIfSetAside(LogDirectory directory, Path stray) {
+        if (directory.disk().exists(stray.resolve(OwnFile.SET_ASIDE.fileName()))) {
+            directory.setAside().add(stray);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
@@ -667,6 +668,20 @@ class IntactBatchesAtStartTest {
         flip(0, 1, 15, 1);
 
         assertOpens("end 5, holes [], aside []");
+    }
+
+    @Test
+    void aLogThatHasLostItsTopicIdIsNamedAsSetAside() throws IOException {
+        append(2);
+        end(RunEnding.UNKNOWN);
+        disk.lose(log.path().resolve(PartitionMetadataFile.FILE));
+        store = LogStore.open(
+                StoredLogs.builder(PLAIN, DATA).held(partition -> true).build(), disk, () -> NOW);
+        log = store.create(StoredLogs.partition(0), PLAIN);
+
+        assertEquals("end 0, holes [], aside [0, 1]", state());
+        end(RunEnding.CLEAN_STOP);
+        assertOpens("end 0, holes [], aside [0, 1]");
     }
 
     private void erase(int batch) {

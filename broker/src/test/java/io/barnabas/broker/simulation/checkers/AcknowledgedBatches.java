@@ -21,6 +21,7 @@ import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.checkpoint.OffsetCheckpoint;
 import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.dir.PartitionDirectory;
+import io.barnabas.storage.file.OwnFile;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.segment.SegmentNames;
@@ -146,9 +147,12 @@ public final class AcknowledgedBatches {
     /** Checks the log that a start has made, and forgets the batches outside of it. */
     public void checkBounds(SimulatedDisk disk, LogView log) {
         for (var stray : disk.filesIn(SimulatedNode.LOG_DIR, "-stray")) {
-            intactIn(disk, stray).stream()
-                    .filter(offset -> offset >= log.logEndOffset())
-                    .forEach(behindTear::remove);
+            // The doctor names no other stray log.
+            if (disk.exists(stray.resolve(OwnFile.SET_ASIDE.fileName()))) {
+                intactIn(disk, stray).stream()
+                        .filter(offset -> offset >= log.logEndOffset())
+                        .forEach(behindTear::remove);
+            }
         }
         owed.addAll(behindTear);
         behindTear.clear();
