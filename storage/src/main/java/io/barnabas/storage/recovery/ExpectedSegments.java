@@ -148,7 +148,7 @@ final class ExpectedSegments {
         }
         if (!nextOffsets.containsKey(previous)) {
             var file = directory.resolve(SegmentNames.name(previous, SegmentNames.LOG));
-            nextOffsets.put(previous, Leftovers.nextOffset(logDirectory.disk(), file, previous));
+            nextOffsets.put(previous, Leftovers.nextOffset(logDirectory.disk(), file, previous, Long.MAX_VALUE));
         }
         return nextOffsets.get(previous) > base;
     }

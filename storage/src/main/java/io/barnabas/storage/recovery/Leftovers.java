@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
+import io.barnabas.storage.checkpoint.DamagedFileException;
 import io.barnabas.storage.damage.DowngradeBar;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.epoch.LeaderEpochs;
@@ -81,7 +83,8 @@ final class Leftovers {
             if (isLogSwap(name)) {
                 long base = SegmentNames.leadingOffset(name).getAsLong();
                 from = Math.min(from, base);
-                to = Math.max(to, nextOffset(disk, directory.resolve(name), base));
+                to = Math.max(
+                        to, nextOffset(disk, directory.resolve(name), base, firstUntouched(disk, directory, base)));
             }
         }
         for (var name : disk.list(directory)) {
@@ -99,6 +102,24 @@ final class Leftovers {
         install(disk, directory, byKind.get(false));
     }
 
+    /** No swap replaces the last segment, or one that is still listed. Returns the first of these behind an offset. */
+    private static long firstUntouched(Disk disk, Path directory, long offset) throws IOException {
+        var names = disk.list(directory);
+        var untouched = new TreeSet<>(List.of(Long.MAX_VALUE));
+        names.stream()
+                .flatMapToLong(name -> SegmentNames.baseOffset(name, SegmentNames.LOG).stream())
+                .max()
+                .ifPresent(untouched::add);
+        if (names.contains(SegmentList.SEAL) && names.contains(SegmentList.FILE)) {
+            try {
+                SegmentList.read(disk, directory).segments().forEach(each -> untouched.add(each.baseOffset()));
+            } catch (DamagedFileException e) {
+                // The load warns of it next.
+            }
+        }
+        return untouched.higher(offset);
+    }
+
     private static boolean isLogSwap(String name) {
         return name.endsWith(SegmentNames.LOG + SegmentNames.SWAP);
     }
@@ -111,12 +132,15 @@ final class Leftovers {
         disk.forceDirectory(directory);
     }
 
-    static long nextOffset(Disk disk, Path file, long baseOffset) throws IOException {
+    /** @param limit a batch that ends behind it has a raised base offset, which no checksum covers */
+    static long nextOffset(Disk disk, Path file, long baseOffset, long limit) throws IOException {
         try (var channel = disk.open(file)) {
             var scan = new BatchScan(channel, 0, channel.size());
             long next = baseOffset;
             while (scan.next()) {
-                next = scan.batch().nextOffset();
+                if (scan.batch().nextOffset() <= limit) {
+                    next = scan.batch().nextOffset();
+                }
             }
             return next;
         }

@@ -24,6 +24,7 @@ import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.BatchWalks;
 import io.barnabas.storage.repair.LogCheck;
 import io.barnabas.storage.repair.SegmentRewrite;
+import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -682,6 +683,25 @@ class IntactBatchesAtStartTest {
         assertEquals("end 0, holes [], aside [0, 1]", state());
         end(RunEnding.CLEAN_STOP);
         assertOpens("end 0, holes [], aside [0, 1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6,1", "7,2"})
+    void aRaisedOffsetInAnInterruptedSwapDeletesNoLaterSegment(int position, int mask) throws IOException {
+        for (int end = 2; end <= 4; end += 2) {
+            append(2);
+            log.skipTo(end, NOW);
+        }
+        append(1);
+        flush();
+        log.listSegments();
+        end(RunEnding.PROCESS_ENDED);
+        var swap = file(0).resolveSibling(file(0).getFileName() + SegmentNames.SWAP);
+        disk.putBack(swap, disk.content(file(0)).orElseThrow());
+        flip(swap, BATCH_BYTES + position, mask);
+
+        assertOpens("end 5, holes [1..2], aside []");
+        assertEquals(3, StoredLogs.batches(log, 2, 10_000).size());
     }
 
     private void erase(int batch) {
