@@ -3,9 +3,10 @@ package io.barnabas.storage.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.ArrayDeque;
 
 /**
- * Searches a journal file for intact entries with batches, behind the place at which its replay ends. A producer chooses
+ * Searches a journal file for entries with intact batches, behind the place at which its replay ends. A producer chooses
  * the bytes of a record, so what is found may be a part of one. It may be set aside, but must never enter a log.
  */
 final class EntriesBehindFlaw {
@@ -19,6 +20,7 @@ final class EntriesBehindFlaw {
     private final FileChannel channel;
     private final long sequence;
     private final long fileBytes;
+    private final ArrayDeque<JournalEntry> found = new ArrayDeque<>();
     private long position;
     private long uncheckedBytes;
     private ByteBuffer window = ByteBuffer.allocate(0);
@@ -34,32 +36,44 @@ final class EntriesBehindFlaw {
 
     /** Returns null if there is no further entry. */
     JournalEntry next() throws IOException {
+        if (found.isEmpty() && !readToIntactEntry()) {
+            // Bad entries that no intact one follows are what a torn write leaves.
+            found.clear();
+        }
+        return found.poll();
+    }
+
+    private boolean readToIntactEntry() throws IOException {
         for (; position + JournalEntry.TOPIC_AT <= fileBytes && uncheckedBytes > 0; position++) {
             if (position + JournalEntry.TOPIC_AT > windowStart + window.limit()) {
                 windowStart = position;
                 window = JournalReplay.read(channel, position, (int) Math.min(WINDOW_BYTES, fileBytes - position));
             }
             int at = (int) (position - windowStart);
-            var entry = JournalEntry.mayHaveBatches(window, at) ? read(window.slice(at, JournalEntry.TOPIC_AT)) : null;
-            if (entry != null) {
-                return entry;
+            if (JournalEntry.mayHaveBatches(window, at) && read(window.slice(at, JournalEntry.TOPIC_AT))) {
+                return true;
             }
         }
-        return null;
+        return false;
     }
 
-    private JournalEntry read(ByteBuffer head) throws IOException {
+    /** Notes the intact batches of the entry that may begin here. Returns whether the whole entry is intact. */
+    private boolean read(ByteBuffer head) throws IOException {
         long wanted = sequence == ANY_SEQUENCE ? JournalEntry.sequence(head) : sequence;
         int sizeBytes = JournalEntry.sizeBytes(head, wanted);
         if (sizeBytes == 0 || position + sizeBytes > fileBytes) {
-            return null;
+            return false;
         }
-        var entry = JournalEntry.read(JournalReplay.read(channel, position, sizeBytes), wanted);
-        if (entry == null || !entry.hasWholeBatches()) {
+        var bytes = JournalReplay.read(channel, position, sizeBytes);
+        var part = JournalEntry.intactPart(bytes.duplicate());
+        if (part.batches().hasRemaining()) {
+            found.add(part);
+        }
+        if (JournalEntry.read(bytes, wanted) == null || !part.batches().hasRemaining()) {
             uncheckedBytes -= sizeBytes;
-            return null;
+            return false;
         }
         position += sizeBytes;
-        return entry;
+        return true;
     }
 }

@@ -93,17 +93,22 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
                 && bytes.getInt(at) >= TOPIC_AT - SIZE_BYTES + topicBytes + RecordBatch.HEADER_SIZE_BYTES;
     }
 
-    /** Whether the lengths of the batches add up. */
-    boolean hasWholeBatches() {
-        long at = 0;
-        while (at + RecordBatch.HEADER_SIZE_BYTES <= batches.limit()) {
-            long sizeBytes = RecordBatch.statedSizeBytes(batches, (int) at);
-            if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || batches.getLong((int) at) < 0) {
-                return false;
+    /** The batches of an entry whose own checksums match. Precondition: {@link #mayHaveBatches}. */
+    static JournalEntry intactPart(ByteBuffer bytes) {
+        var entry = parse(bytes);
+        var intact = ByteBuffer.allocate(entry.batches.limit());
+        for (int at = 0; entry.batches.limit() - at >= RecordBatch.HEADER_SIZE_BYTES; ) {
+            long sizeBytes = RecordBatch.statedSizeBytes(entry.batches, at);
+            if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || sizeBytes > entry.batches.limit() - at) {
+                break;
             }
-            at += sizeBytes;
+            var batch = new RecordBatch().wrap(entry.batches, at);
+            if (batch.magic() == RecordBatch.MAGIC && batch.baseOffset() >= 0 && batch.crcIsValid()) {
+                intact.put(batch.bytes());
+            }
+            at += (int) sizeBytes;
         }
-        return at == batches.limit();
+        return new JournalEntry(entry.partition, NO_CUT, intact.flip());
     }
 
     /** Reads an entry. Returns null if the bytes are not a valid entry with this sequence. */
@@ -116,6 +121,10 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
         if (bytes.getInt(CRC_AT) != mixed((int) crc.getValue(), sequence)) {
             return null;
         }
+        return parse(bytes);
+    }
+
+    private static JournalEntry parse(ByteBuffer bytes) {
         bytes.position(TOPIC_ID_AT);
         var topicId = new Uuid(bytes.getLong(), bytes.getLong());
         int partition = bytes.getInt();

@@ -620,8 +620,8 @@ class IntactBatchesAtStartTest {
             value = {
                 "0; end 0, holes [], aside [0, 1, 2, 3]",
                 "14; end 0, holes [], aside [0, 1, 2, 3]",
-                "18; end 0, holes [], aside [1, 2, 3]",
-                "200; end 1, holes [], aside [2, 3]"
+                "20; end 0, holes [], aside [0, 1, 2, 3]",
+                "260; end 1, holes [], aside [2, 3]"
             })
     void theEntriesBehindAFlawOfTheJournalAreSetAside(int position, String state) throws IOException {
         log.reconfigure(DURABLE);
@@ -634,12 +634,31 @@ class IntactBatchesAtStartTest {
         assertTrue(store.hasLostRecords());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"1; end 0, holes [], aside [0, 2, 3]", "0; end 0, holes [], aside []"})
+    void aBadEntryOfTheJournalIsTornOnlyIfItIsTheLast(int laterEntries, String state) throws IOException {
+        log.reconfigure(DURABLE);
+        for (int i = 0; i < 2; i++) {
+            StoredLogs.append(log, batch(), 0, AppendOrigin.CLIENT, NOW);
+        }
+        append(1);
+        int entryEnd = (int) disk.sizeBytes(JOURNAL);
+        append(laterEntries);
+        end(RunEnding.UNKNOWN);
+        disk.cut(file(0), 0);
+        flip(JOURNAL, entryEnd - 2 * BATCH_BYTES + VALUE, 1);
+
+        assertOpens(state);
+    }
+
     @Test
     void aFlawOfTheJournalCostsNothingIfTheLogIsWhole() throws IOException {
         log.reconfigure(DURABLE);
         append(4);
         end(RunEnding.PROCESS_ENDED);
-        flip(JOURNAL, 200, 1);
+        flip(JOURNAL, 260, 1);
 
         assertOpens("end 4, holes [], aside []");
         assertFalse(store.hasLostRecords());
