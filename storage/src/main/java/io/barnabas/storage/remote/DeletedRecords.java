@@ -1,5 +1,6 @@
 package io.barnabas.storage.remote;
 
+import io.barnabas.protocol.record.OversizedRecordException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -156,7 +157,12 @@ final class DeletedRecords {
             return batch.withoutRecords();
         }
         var out = new ByteArrayOutputStream();
-        kept.toBatch(batch.deleteHorizonMs(), UploadedPart.MAX_BYTES).writeTo(bytes -> RangeReader.write(bytes, out));
+        try {
+            kept.toBatch(batch.deleteHorizonMs(), UploadedPart.MAX_BYTES).writeTo(bytes -> RangeReader.write(bytes, out));
+        } catch (OversizedRecordException e) {
+            // The store has the records, so they are not lost, and the repair must wait.
+            throw new IOException("the batch at offset " + batch.baseOffset() + " needs a larger heap. " + e.getMessage(), e);
+        }
         return ByteBuffer.wrap(out.toByteArray());
     }
 

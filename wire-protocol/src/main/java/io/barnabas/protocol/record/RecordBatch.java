@@ -325,9 +325,11 @@ public final class RecordBatch {
      * a record that claims a later one would outlive its tombstone.
      */
     public long compactionOffsetOf(RecordCursor record) {
-        return count() == lastOffsetDelta() + 1
-                ? baseOffset() + record.index()
-                : Math.min(record.offset(), lastOffset());
+        return baseOffset() + compactionDeltaOf(record.index(), (int) (record.offset() - baseOffset()));
+    }
+
+    int compactionDeltaOf(int index, int statedDelta) {
+        return count() == lastOffsetDelta() + 1 ? index : Math.min(statedDelta, lastOffsetDelta());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.barnabas.protocol.record;
 
+import io.barnabas.protocol.heap.HeapShare;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -13,7 +14,7 @@ import java.util.zip.CRC32C;
  * valid only as long as the source is. Not thread-safe.
  */
 public final class RecordSelection {
-    private static final int MAX_PREFIX_BYTES = 16;
+    private static final int MAX_PREFIX_BYTES = 21;
 
     private final RecordBatch source;
     private final BitSet selected = new BitSet();
@@ -35,8 +36,9 @@ public final class RecordSelection {
             firstTimestampMs = record.timestamp();
         }
         maxTimestampMs = Math.max(maxTimestampMs, record.timestamp());
-        offsetsRise &= record.offset() > lastOffset;
-        lastOffset = record.offset();
+        long offset = source.compactionOffsetOf(record);
+        offsetsRise &= offset > lastOffset;
+        lastOffset = offset;
     }
 
     public int count() {
@@ -49,6 +51,7 @@ public final class RecordSelection {
      * @param maxHeldBytes a larger batch is encoded twice: now for the size and the checksum in its header, and again
      *     while it is written
      * @throws IllegalArgumentException if the offsets of the selected records do not rise
+     * @throws OversizedRecordException if the batch would grow by more than {@link HeapShare#UNPACKED_RECORD}
      */
     public StreamedBatch toBatch(OptionalLong deleteHorizonMs, int maxHeldBytes) throws IOException {
         if (!offsetsRise) {
@@ -59,6 +62,11 @@ public final class RecordSelection {
         var held = new GrowingBytes(RecordBatch.HEADER_SIZE_BYTES, Math.min(source.sizeBytes(), maxHeldBytes));
         held.limit(maxHeldBytes);
         int crc = encode(header, held::put);
+        // The producer may have compressed a hundred times better, and readers hold a stored batch in memory.
+        if (held.writtenBytes() > source.sizeBytes() + HeapShare.UNPACKED_RECORD.bytes()) {
+            throw new OversizedRecordException("Compressed again, it would grow from " + source.sizeBytes() + " to "
+                    + held.writtenBytes() + " bytes");
+        }
         header.putInt(RecordBatch.CRC_AT, crc);
         header.putInt(RecordBatch.LENGTH_AT, Math.toIntExact(held.writtenBytes()) - RecordBatch.LOG_OVERHEAD_BYTES);
         if (held.writtenBytes() == held.size()) {
@@ -114,11 +122,13 @@ public final class RecordSelection {
                 byte attributes = input.int8();
                 long createdMs = source.baseTimestamp() + input.varlong();
                 long timestampDelta = (hasAppendTime ? source.maxTimestamp() : createdMs) - baseTimestampMs;
+                int offsetDelta = source.compactionDeltaOf(index, input.varint());
                 int left = (int) (end - input.position());
                 prefix.reset(0);
-                prefix.varint(Math.addExact(left, Byte.BYTES + Varint.sizeOf(timestampDelta)));
+                prefix.varint(Math.addExact(left, Byte.BYTES + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta)));
                 prefix.write(attributes);
                 prefix.varlong(timestampDelta);
+                prefix.varint(offsetDelta);
                 to.write(prefix.array(), 0, prefix.size());
                 while (left > 0) {
                     var next = input.piece(Math.min(left, piece.length));

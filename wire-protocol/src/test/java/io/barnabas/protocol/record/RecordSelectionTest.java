@@ -1,5 +1,10 @@
 package io.barnabas.protocol.record;
 
+import org.junit.jupiter.api.Tag;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.barnabas.protocol.heap.HeapShare;
+import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -47,13 +52,7 @@ class RecordSelectionTest {
     @EnumSource(Compression.class)
     void aFailureBehindTheHeaderReachesTheWriter(Compression codec) throws IOException {
         var source = randomBatch(builder(codec, false), new Random(1));
-        var selection = new RecordSelection(source);
-        try (var cursor = source.walk()) {
-            while (cursor.advance()) {
-                selection.add(cursor);
-            }
-        }
-        var batch = selection.toBatch(OptionalLong.empty(), 0);
+        var batch = allFrom(0, source).toBatch(OptionalLong.empty(), 0);
         var disk = ByteBuffer.allocate(batch.sizeBytes() - 1);
         var full = new IOException("The disk is full");
         StreamedBatch.Sink sink = piece -> {
@@ -63,6 +62,60 @@ class RecordSelectionTest {
             disk.put(piece);
         };
         assertSame(full, assertThrows(IOException.class, () -> batch.writeTo(sink)));
+    }
+
+    @Test
+    void recordsGetTheOffsetsByWhichCompactionHasOrderedThem() throws IOException {
+        var builder = new RecordBatchBuilder().baseOffset(100);
+        for (int i = 0; i < 3; i++) {
+            builder.append(1, new byte[1], new byte[1]);
+        }
+        var bytes = builder.build();
+        int recordBytes = (bytes.remaining() - RecordBatch.HEADER_SIZE_BYTES) / 3;
+        for (int i = 0; i < 3; i++) {
+            // An append does not check the delta, which follows the record's length, attributes and timestamp.
+            bytes.put(RecordBatch.HEADER_SIZE_BYTES + i * recordBytes + 3, (byte) 0);
+        }
+
+        var batch = allFrom(1, new RecordBatch().wrap(bytes, 0)).toBatch(OptionalLong.empty(), 0);
+        var written = ByteBuffer.allocate(batch.sizeBytes());
+        batch.writeTo(written::put);
+        var offsets = new ArrayList<Long>();
+        try (var cursor = new RecordBatch().wrap(written.flip(), 0).walk()) {
+            while (cursor.advance()) {
+                offsets.add(cursor.offset());
+            }
+        }
+        assertEquals(List.of(101L, 102L), offsets);
+    }
+
+    @Test
+    @Tag("slow")
+    void aBatchDoesNotGrowBeyondWhatTheHeapCanRead() throws IOException {
+        // Only the window of a high level reaches back to the previous value.
+        var value = new byte[3 << 20];
+        new Random(1).nextBytes(value);
+        var builder = new RecordBatchBuilder().compression(Compression.ZSTD, 12);
+        for (long left = HeapShare.UNPACKED_RECORD.bytes() / value.length + 4; left > 0; left--) {
+            builder.append(1, new byte[1], value);
+        }
+        var source = new RecordBatch().wrap(builder.build(), 0);
+        assertTrue(source.sizeBytes() < 2 * value.length, source.sizeBytes() + " bytes");
+
+        var selection = allFrom(1, source);
+        assertThrows(OversizedRecordException.class, () -> selection.toBatch(OptionalLong.empty(), 0));
+    }
+
+    private static RecordSelection allFrom(int index, RecordBatch source) {
+        var selection = new RecordSelection(source);
+        try (var cursor = source.walk()) {
+            while (cursor.advance()) {
+                if (cursor.index() >= index) {
+                    selection.add(cursor);
+                }
+            }
+        }
+        return selection;
     }
 
     private static RecordBatchBuilder builder(Compression codec, boolean hasAppendTime) {
