@@ -1,5 +1,6 @@
 package io.barnabas.storage.file;
 
+import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -238,6 +239,18 @@ public final class LeasedFile implements FileSource {
     public boolean exists() {
         synchronized (this) {
             return set.disk().exists(path());
+        }
+    }
+
+    /** Unlike {@link #exists}, it throws if the disk cannot tell. */
+    public synchronized boolean isMissing() throws IOException {
+        try {
+            if (!exists()) {
+                set.disk().sizeBytes(path());
+            }
+            return false;
+        } catch (NoSuchFileException e) {
+            return true;
         }
     }
 

@@ -171,7 +171,7 @@ public final class LogCheck {
         try (var walk = walks.open(extent, uncached, this::isBadSector)) {
             while (walk.batches().next()) {}
             readBytes += walk.batches().nextPosition();
-            boolean isMissing = !segment.log().exists();
+            boolean isMissing = segment.log().isMissing();
             for (var range : walk.batches().damage()) {
                 var cause = isMissing ? DamageCause.MISSING_FILE : range.cause();
                 add(
@@ -189,7 +189,7 @@ public final class LogCheck {
             return;
         }
         var disk = log.directory().disk();
-        if (!segment.log().exists()) {
+        if (segment.log().isMissing()) {
             add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.MISSING_FILE));
             checkBatches(extent);
         } else if (cannotRead(() -> ensure(disk.sizeBytes(segment.log().path()) >= extent.sizeBytes()))) {
@@ -209,7 +209,7 @@ public final class LogCheck {
         var aborts = segment.transactionIndex();
         if (!aborts.isEmpty()
                 && cannotRead(
-                        () -> ensure(!aborts.all().isEmpty() && aborts.file().exists()))) {
+                        () -> ensure(!aborts.all().isEmpty() && !aborts.file().isMissing()))) {
             add(segment, DamagedRange.ofFiles(segment.baseOffset(), DamageCause.TRANSACTION_INDEX));
         }
     }
@@ -218,8 +218,7 @@ public final class LogCheck {
         segment.offsetIndex().probeFile();
         segment.timeIndex().probeFile();
         ensure(!isClosed
-                || (segment.offsetIndex().file().exists()
-                        && segment.timeIndex().file().exists()));
+                || !(segment.offsetIndex().file().isMissing() || segment.timeIndex().file().isMissing()));
     }
 
     private static void ensure(boolean holds) {

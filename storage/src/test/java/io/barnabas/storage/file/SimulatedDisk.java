@@ -104,6 +104,7 @@ public final class SimulatedDisk implements Disk {
     private volatile BiConsumer<String, Path> watcher = (operation, path) -> {};
     private volatile BiConsumer<Long, Long> writtenBack = (from, to) -> {};
     private volatile Predicate<Path> unreadable = file -> false;
+    private volatile Predicate<Path> unreachable = file -> false;
     private Comparator<String> nameOrder;
     private volatile boolean crashed;
     private volatile long usableBytes = Long.MAX_VALUE;
@@ -144,6 +145,11 @@ public final class SimulatedDisk implements Disk {
     /** Makes the bytes of some files unreadable, as bad sectors do. They can still be opened and written. */
     public void failReadsOf(Predicate<Path> files) {
         unreadable = files;
+    }
+
+    /** Makes the lookup of some names fail, as in an outage of a network volume. Open files can still be read. */
+    public void failLookupsOf(Predicate<Path> files) {
+        unreachable = files;
     }
 
     /** Calls back before each operation, with the names of {@link #failWhen}. If it ends the process, that fails. */
@@ -392,7 +398,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized boolean exists(Path path) {
-        return node(path) != null;
+        return node(path) != null && !unreachable.test(path);
     }
 
     @Override
@@ -403,6 +409,9 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized long sizeBytes(Path file) throws IOException {
         check("read", file);
+        if (unreachable.test(file)) {
+            throw new IOException(SIMULATED + "lookup of " + file);
+        }
         if (node(file) instanceof FileNode found) {
             return found.file().size();
         }

@@ -1,5 +1,7 @@
 package io.barnabas.storage.store;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -178,6 +180,24 @@ class RepairSourcesTest {
         assertTrue(log.directory().isOnline());
         assertThrows(IOException.class, () -> check.checkAgain(0, true));
         assertFalse(log.directory().isOnline());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".log", ".index", ".timeindex"})
+    void aFileWhoseLookupFailsIsNotMissing(String suffix) throws IOException {
+        var disk = new SimulatedDisk();
+        store.abandon();
+        store = StoredLogs.open(disk, CONFIG, Path.of("/data"));
+        log = store.create(StoredLogs.partition(0), CONFIG);
+        append(0, plain());
+        log.skipTo(1, NOW);
+        log.flush(NOW);
+        disk.failLookupsOf(path -> path.toString().endsWith(suffix));
+
+        var check = new LogCheck(walks(), Optional.empty());
+        check.checkSome(0, 1_000);
+        assertFalse(check.hasFound());
+        assertEquals(Set.of(0L), check.unread());
     }
 
     @Test
