@@ -39,6 +39,7 @@ final class RecoveryCut implements AutoCloseable {
         if (log.isCopy()) {
             return true;
         }
+        boolean isKept = false;
         try {
             boolean hasAll = copyIntactBatches(flawed.segment().baseOffset(), flawed.end());
             for (long base : laterBases) {
@@ -47,15 +48,20 @@ final class RecoveryCut implements AutoCloseable {
             if (hasAll) {
                 kept = aside.force();
                 keptMisfits = misfits.force();
+                isKept = true;
                 return true;
             }
         } catch (IOException e) {
             if (e instanceof ForceFailedException || !log.directory().isFullOrOutOfDescriptors(e)) {
                 throw e;
             }
+        } finally {
+            // Each failed start would otherwise leave another copy.
+            if (!isKept) {
+                aside.delete();
+                misfits.delete();
+            }
         }
-        aside.delete();
-        misfits.delete();
         return false;
     }
 

@@ -1,5 +1,7 @@
 package io.barnabas.storage.store;
 
+import io.barnabas.storage.repair.MissingStart;
+import io.barnabas.storage.repair.BatchWalks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -48,6 +50,9 @@ final class JournalRecovery {
     private final Map<PartitionLog, BatchBehindGap> doubtfulEnds = new HashMap<>();
     private final Map<PartitionLog, Loss> losses;
 
+    /** For some logs, the end of the oldest segments that were deleted and that are not restored. */
+    private final Map<PartitionLog, Long> deletedStarts = new HashMap<>();
+
     /** Whether the journal may have batches that their logs still lack. */
     private boolean hasRest;
 
@@ -93,6 +98,7 @@ final class JournalRecovery {
             dropNeedlessStray(log);
         }
         if (hasRest) {
+            leaveDeletedStartsWithoutRoom();
             fillHoles();
             replaceDamagedEnds();
             listDamage();
@@ -114,12 +120,14 @@ final class JournalRecovery {
         new JournalReplay(directory).run(eachBatch(lookup, visitor));
     }
 
-    private static JournalReplay.Visitor eachBatch(LogLookup lookup, BatchVisitor visitor) {
+    private JournalReplay.Visitor eachBatch(LogLookup lookup, BatchVisitor visitor) {
         return (partition, batches, voidFrom) -> {
             var log = batches.getLong(0) < voidFrom ? lookup.find(partition) : null;
             for (int at = 0; log != null && at < batches.limit() && batches.getLong(at) < voidFrom; ) {
                 int sizeBytes = BEFORE_SIZE_BYTES + batches.getInt(at + SIZE_AT);
-                visitor.visit(log, batches.slice(at, sizeBytes));
+                if (batches.getLong(at) >= deletedStarts.getOrDefault(log, Long.MIN_VALUE)) {
+                    visitor.visit(log, batches.slice(at, sizeBytes));
+                }
                 at += sizeBytes;
             }
         };
@@ -141,6 +149,27 @@ final class JournalRecovery {
         }
     }
 
+    /** People delete the oldest segments of a full disk. To restore them, or to set them aside, would end the start. */
+    private void leaveDeletedStartsWithoutRoom() throws IOException {
+        var missingBytes = new long[1];
+        replay(this::restoredLog, (log, batch) -> {
+            long first = batch.getLong(0);
+            missingBytes[0] += log.view().damage().firstBetween(first, first + 1).isPresent() ? batch.remaining() : 0;
+        });
+        // Indexes and the segments that are written again need room too.
+        if (2 * missingBytes[0] <= directory.reserve().roomToCopy()) {
+            return;
+        }
+        for (var log : named) {
+            var holes = new MissingStart(new BatchWalks(log, false)).holes();
+            if (!holes.isEmpty()) {
+                long end = holes.get(holes.size() - 1).endOffset();
+                deletedStarts.put(log, end);
+                LOG.warn("The segments of {} before offset {} are gone, and the disk has no room to restore them from the journal", log, end);
+            }
+        }
+    }
+
     private void fillHoles() throws IOException {
         var repairs = new LinkedHashMap<PartitionLog, JournalRepair>();
         try {
@@ -154,7 +183,7 @@ final class JournalRecovery {
         }
     }
 
-    /** Unlike a new segment, this needs no room. It is possible if the journal has all from a hole to the log's end. */
+    /** Unlike a new segment, this needs room only for missing bytes. It is possible if the journal has all from a hole to the log's end. */
     private void replaceDamagedEnds() throws IOException {
         var runs = new LinkedHashMap<PartitionLog, BatchRun>();
         replay(this::restoredLog, (log, batch) -> {

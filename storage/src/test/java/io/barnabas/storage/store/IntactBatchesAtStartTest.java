@@ -295,6 +295,33 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void theJournalDoesNotRefillADiskFromWhichTheOldestSegmentsWereDeleted() throws IOException {
+        log.reconfigure(DURABLE);
+        append(20);
+        log.skipTo(20, NOW);
+        append(2);
+        end(RunEnding.PROCESS_ENDED);
+        disk.lose(file(0));
+        disk.usableBytes(10 * BATCH_BYTES);
+
+        assertOpens("end 22, holes [0..20], aside []");
+    }
+
+    @Test
+    void aStartThatFailsLeavesNoCopyBehind() throws IOException {
+        append(4);
+        end(RunEnding.UNKNOWN);
+        flip(0, 1, VALUE, 1);
+        disk.failWhen((operation, path) -> operation.equals("force") && path.toString().contains("-stray"));
+        store = storeOnDisk();
+        assertEquals(1, store.offline().size());
+        store.abandon();
+        disk.failWhen((operation, path) -> false);
+
+        assertOpens("end 1, holes [], aside [2, 3]");
+    }
+
+    @Test
     void theJournalsBatchesBehindAShortLogAreSetAside() throws IOException {
         append(3);
         log.reconfigure(DURABLE);
