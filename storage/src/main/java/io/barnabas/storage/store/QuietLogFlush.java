@@ -21,7 +21,8 @@ public final class QuietLogFlush implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuietLogFlush.class);
     private static final long MAX_QUIET_BYTES_PER_PERIOD = 16 << 20;
-    private static final long MAX_NANOS_PER_PERIOD = TimeUnit.MILLISECONDS.toNanos(250);
+    /** On a Mac, a log's first flush takes about 70 ms. */
+    private static final long MAX_NANOS_PER_PERIOD = TimeUnit.SECONDS.toNanos(2);
 
     /** A log that had records to flush at the last run, and its size then. */
     private record UnflushedLog(long sizeBytes, long sinceRun) {}
