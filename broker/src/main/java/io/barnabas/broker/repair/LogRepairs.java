@@ -258,7 +258,7 @@ public final class LogRepairs implements AutoCloseable {
             if (!replica.last.lost().contains(range)) {
                 LOG.warn(
                         "No replica has the offsets {} to {} of {}. Reads of them fail{} until"
-                                + " `barnabas damage give-up` is run",
+                                + " their segment file is put back, or `barnabas damage give-up` is run",
                         range.fromOffset(),
                         range.endOffset() - 1,
                         replica.partition,

@@ -184,7 +184,7 @@ final class DirectoryLoad {
                 deletes.add(directory, List.of(path), clock.nowMs());
             } else if (name.endsWith(PartitionDirectory.STRAY_SUFFIX)) {
                 LOG.warn(
-                        "Ignoring directory {}, which was put aside. `barnabas topic restore` takes it back. Delete it"
+                        "Ignoring directory {}, which was put aside. `barnabas topic strays` lists what it has. Delete it"
                                 + " if you do not need its records",
                         path);
                 strays.found(directory, path);

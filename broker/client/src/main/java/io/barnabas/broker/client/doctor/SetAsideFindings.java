@@ -32,14 +32,16 @@ record SetAsideFindings(HealthCheck.HealthFacts facts) {
                                 + log.path() + ".")
                         .toList(),
                 List.of(
+                        Remedy.byHand("Without another replica, the records just before these are lost, and new records get"
+                                + " the offsets from there on again. Rewind the groups that had read them to the offset in"
+                                + " the start's warning, or they skip the new records. See \"A start has shortened a log\""
+                                + " in docs/guides/recover.md."),
                         Remedy.run(
-                                "If no other replica had them, consumers no longer get them. List these stray logs, and"
+                                "If no other replica had the records, consumers no longer get them. List these stray logs, and"
                                         + " make a topic of them with \"barnabas topic restore TOPIC --as NAME"
                                         + " --partitions N\".",
                                 "topic",
                                 "strays"),
-                        Remedy.byHand(
-                                "Without another replica, new records get these offsets again. Rewind the groups that had read beyond the cut, or they skip the new ones."),
                         Remedy.byHand("If you do not need the records, delete the directories.")));
     }
 }

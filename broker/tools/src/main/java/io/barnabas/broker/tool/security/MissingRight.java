@@ -60,7 +60,7 @@ public final class MissingRight {
         define(new Needs("READ and DESCRIBE_CONFIGS", DESCRIBE, DESCRIBE), "mirror verify");
         define(onAll("ALTER"), "user add", "user password", "user remove", "acl allow", "acl deny", "acl remove");
         define(onAll("ALTER (for --list, DESCRIBE)"), "backup");
-        define(onAll("ALTER"), "restore");
+        define(onAll("ALTER"), "restore", "topic strays", "topic restore");
         define(new Needs("READ", DESCRIBE, DESCRIBE), "schema status");
         define(new Needs("READ", DESCRIBE, "DESCRIBE and ALTER_CONFIGS"), "schema take-over", "schema release");
         define(new Needs("READ", DESCRIBE, "ALTER"), "transaction abort");

@@ -202,6 +202,8 @@ class SecuredCommandsIT {
                         Map.entry("group describe g", "DESCRIBE on the group"),
                         Map.entry("kafka-consumer-groups --delete --group g", "DELETE on the group"),
                         Map.entry("user add other --generate", "ALTER on the cluster"),
+                        Map.entry("topic strays", "ALTER on the cluster"),
+                        Map.entry("topic restore gone", "ALTER on the cluster"),
                         Map.entry("kafka-acls --list", "DESCRIBE on the cluster"))
                 .forEach((command, right) -> assertSays(right, as("guest", "a\n", command)));
         assertSays("all of its topics", status("guest"));
