@@ -1,6 +1,5 @@
 package io.barnabas.storage.remote;
 
-import io.barnabas.protocol.record.OversizedRecordException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
+import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.protocol.record.RecordCursor;
@@ -158,10 +158,12 @@ final class DeletedRecords {
         }
         var out = new ByteArrayOutputStream();
         try {
-            kept.toBatch(batch.deleteHorizonMs(), UploadedPart.MAX_BYTES).writeTo(bytes -> RangeReader.write(bytes, out));
+            kept.toBatch(batch.deleteHorizonMs(), UploadedPart.MAX_BYTES)
+                    .writeTo(bytes -> RangeReader.write(bytes, out));
         } catch (OversizedRecordException e) {
             // The store has the records, so they are not lost, and the repair must wait.
-            throw new IOException("the batch at offset " + batch.baseOffset() + " needs a larger heap. " + e.getMessage(), e);
+            throw new IOException(
+                    "the batch at offset " + batch.baseOffset() + " needs a larger heap. " + e.getMessage(), e);
         }
         return ByteBuffer.wrap(out.toByteArray());
     }

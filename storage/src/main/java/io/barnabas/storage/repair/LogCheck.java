@@ -218,7 +218,8 @@ public final class LogCheck {
         segment.offsetIndex().probeFile();
         segment.timeIndex().probeFile();
         ensure(!isClosed
-                || !(segment.offsetIndex().file().isMissing() || segment.timeIndex().file().isMissing()));
+                || !(segment.offsetIndex().file().isMissing()
+                        || segment.timeIndex().file().isMissing()));
     }
 
     private static void ensure(boolean holds) {

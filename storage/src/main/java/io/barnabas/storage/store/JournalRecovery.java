@@ -1,7 +1,5 @@
 package io.barnabas.storage.store;
 
-import io.barnabas.storage.repair.MissingStart;
-import io.barnabas.storage.repair.BatchWalks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -24,6 +22,8 @@ import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.recovery.Loss;
 import io.barnabas.storage.recovery.SetAsideLog;
+import io.barnabas.storage.repair.BatchWalks;
+import io.barnabas.storage.repair.MissingStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,7 +154,8 @@ final class JournalRecovery {
         var missingBytes = new long[1];
         replay(this::restoredLog, (log, batch) -> {
             long first = batch.getLong(0);
-            missingBytes[0] += log.view().damage().firstBetween(first, first + 1).isPresent() ? batch.remaining() : 0;
+            missingBytes[0] +=
+                    log.view().damage().firstBetween(first, first + 1).isPresent() ? batch.remaining() : 0;
         });
         // Indexes and the segments that are written again need room too.
         if (2 * missingBytes[0] <= directory.reserve().roomToCopy()) {
@@ -165,7 +166,10 @@ final class JournalRecovery {
             if (!holes.isEmpty()) {
                 long end = holes.get(holes.size() - 1).endOffset();
                 deletedStarts.put(log, end);
-                LOG.warn("The segments of {} before offset {} are gone, and the disk has no room to restore them from the journal", log, end);
+                LOG.warn(
+                        "The segments of {} before offset {} are gone, and the disk has no room to restore them from the journal",
+                        log,
+                        end);
             }
         }
     }

@@ -312,7 +312,8 @@ class IntactBatchesAtStartTest {
         append(4);
         end(RunEnding.UNKNOWN);
         flip(0, 1, VALUE, 1);
-        disk.failWhen((operation, path) -> operation.equals("force") && path.toString().contains("-stray"));
+        disk.failWhen((operation, path) ->
+                operation.equals("force") && path.toString().contains("-stray"));
         store = storeOnDisk();
         assertEquals(1, store.offline().size());
         store.abandon();

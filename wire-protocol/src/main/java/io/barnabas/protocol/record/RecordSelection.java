@@ -1,12 +1,13 @@
 package io.barnabas.protocol.record;
 
-import io.barnabas.protocol.heap.HeapShare;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
+
+import io.barnabas.protocol.heap.HeapShare;
 
 /**
  * Some records of a batch, of which it makes a new batch with the same offsets, producer and codec. It holds one bit
@@ -125,7 +126,8 @@ public final class RecordSelection {
                 int offsetDelta = source.compactionDeltaOf(index, input.varint());
                 int left = (int) (end - input.position());
                 prefix.reset(0);
-                prefix.varint(Math.addExact(left, Byte.BYTES + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta)));
+                prefix.varint(
+                        Math.addExact(left, Byte.BYTES + Varint.sizeOf(timestampDelta) + Varint.sizeOf(offsetDelta)));
                 prefix.write(attributes);
                 prefix.varlong(timestampDelta);
                 prefix.varint(offsetDelta);

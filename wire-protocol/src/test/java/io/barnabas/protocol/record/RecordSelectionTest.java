@@ -1,22 +1,22 @@
 package io.barnabas.protocol.record;
 
-import org.junit.jupiter.api.Tag;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.barnabas.protocol.heap.HeapShare;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 
+import io.barnabas.protocol.heap.HeapShare;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RecordSelectionTest {
     @ParameterizedTest

@@ -32,10 +32,11 @@ record SetAsideFindings(HealthCheck.HealthFacts facts) {
                                 + log.path() + ".")
                         .toList(),
                 List.of(
-                        Remedy.byHand("Without another replica, the records just before these are lost, and new records get"
-                                + " the offsets from there on again. Rewind the groups that had read them to the offset in"
-                                + " the start's warning, or they skip the new records. See \"A start has shortened a log\""
-                                + " in docs/guides/recover.md."),
+                        Remedy.byHand(
+                                "Without another replica, the records just before these are lost, and new records get"
+                                        + " the offsets from there on again. Rewind the groups that had read them to the offset in"
+                                        + " the start's warning, or they skip the new records. See \"A start has shortened a log\""
+                                        + " in docs/guides/recover.md."),
                         Remedy.run(
                                 "If no other replica had the records, consumers no longer get them. List these stray logs, and"
                                         + " make a topic of them with \"barnabas topic restore TOPIC --as NAME"
