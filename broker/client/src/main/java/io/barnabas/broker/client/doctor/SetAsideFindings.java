@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.barnabas.protocol.message.NodeReportResponse.SetAsideReport;
 
-/** Names the intact records that a start has taken out of their logs. */
+/** Names the intact records that a start or a repair has taken out of their logs. */
 record SetAsideFindings(HealthCheck.HealthFacts facts) {
     private static final int MOST_EXAMPLES = 3;
 
@@ -23,8 +23,8 @@ record SetAsideFindings(HealthCheck.HealthFacts facts) {
         return new Finding(
                 FindingKind.RECORDS_SET_ASIDE,
                 Severity.WARNING,
-                "A start of node " + node + " has set records of " + Phrases.some(names)
-                        + " aside, because records before them were missing or damaged.",
+                "Node " + node + " has set intact records of " + Phrases.some(names)
+                        + " aside, because their log was damaged or incomplete.",
                 names,
                 logs.stream()
                         .limit(MOST_EXAMPLES)
