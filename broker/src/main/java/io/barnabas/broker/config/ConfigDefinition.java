@@ -10,7 +10,7 @@ import java.util.List;
  * @param internal whether DescribeConfigs lists the key only if it is set
  * @param own whether this is a key of Barnabas that Kafka does not have
  * @param specialValues what -1, 0, the empty text and the largest value do, in the words of {@code configs.tsv}
- * @param description the text for the manual; empty if Kafka's documentation applies
+ * @param subject under which the manual lists a key without effect; empty for the others
  */
 public record ConfigDefinition(
         String name,
@@ -24,7 +24,7 @@ public record ConfigDefinition(
         boolean own,
         KeyEffect effect,
         String specialValues,
-        String description) {
+        String subject) {
 
     public boolean sensitive() {
         return type == ConfigType.PASSWORD;

@@ -9,6 +9,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.ConfigAdmin.Type;
 import io.barnabas.broker.client.admin.ConfigEdit;
+import io.barnabas.broker.config.ConfigMeanings;
 import io.barnabas.broker.text.ConfigUnits;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
