@@ -61,6 +61,10 @@
     <jopt-simple.version>5.0.4</jopt-simple.version>
     <!-- Draws the charts of the web page. PageFiles contains the version, too. -->
     <uplot.version>1.6.30</uplot.version>
+    <!-- Renders the manual, during the build. -->
+    <commonmark.version>0.33.0</commonmark.version>
+    <!-- Searches the manual, in the browser. PageFiles contains the version, too. -->
+    <lunr.version>2.3.9</lunr.version>
     <!-- The compression libraries of kafka-clients. They parse clients' bytes, so their fixes do not wait for Kafka. -->
     <zstd-jni.version>1.5.7-29</zstd-jni.version>
     <lz4-java.version>1.12.1</lz4-java.version>
@@ -205,11 +209,6 @@
         <groupId>net.sf.jopt-simple</groupId>
         <artifactId>jopt-simple</artifactId>
         <version>${jopt-simple.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>uplot</artifactId>
-        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>
@@ -649,6 +648,7 @@
           <java>
             <includes>
               <include>src/main/java/**/*.java</include>
+              <include>src/main/build/**/*.java</include>
               <include>src/test/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>

@@ -134,17 +134,31 @@
       <artifactId>apache5-client</artifactId>
     </dependency>
     <dependency>
-      <!-- Draws the charts of the web page. -->
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Only ManualRenderer uses these three, during the build. -->
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark</artifactId>
+      <version>${commonmark.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
+      <version>${commonmark.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-heading-anchor</artifactId>
+      <version>${commonmark.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -230,6 +244,38 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Browsers need three files of these jars, and each jar on the class path would delay a start. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>browser-libraries</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>lunr</artifactId>
+                  <version>${lunr.version}</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
+                  <artifactId>uplot</artifactId>
+                  <version>${uplot.version}</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <includes>**/*.min.js,**/*.min.css</includes>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -249,6 +295,31 @@
                 <argument>${maven.multiModuleProjectDirectory}</argument>
                 <argument>${project.version}</argument>
                 <argument>${project.build.outputDirectory}/io/barnabas/broker/build.properties</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>manual</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>org.commonmark:commonmark</dependency>
+                  <dependency>org.commonmark:commonmark-ext-gfm-tables</dependency>
+                  <dependency>org.commonmark:commonmark-ext-heading-anchor</dependency>
+                </classpath>
+                <argument>${project.basedir}/src/main/build/io/barnabas/build/ManualRenderer.java</argument>
+                <argument>${project.basedir}/../docs</argument>
+                <argument>${project.basedir}/src/main/build/manual-page.html</argument>
+                <argument>${project.build.outputDirectory}/io/barnabas/broker/web/docs</argument>
               </arguments>
             </configuration>
           </execution>

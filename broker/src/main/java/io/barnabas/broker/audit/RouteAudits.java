@@ -64,6 +64,8 @@ public final class RouteAudits {
             "GET /groups",
             "GET /groups/{rest...}",
             "GET /web/{file...}",
+            "GET /docs",
+            "GET /docs/{page...}",
             "POST /api/logout",
             "GET /api/features",
             "GET /api/subjects",
@@ -78,6 +80,8 @@ public final class RouteAudits {
             "* /groups",
             "* /groups/{rest...}",
             "* /web/{file...}",
+            "* /docs",
+            "* /docs/{page...}",
             "* /api/{view...}",
             "* /{path...}");
 

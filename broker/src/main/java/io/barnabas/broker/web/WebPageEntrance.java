@@ -55,9 +55,12 @@ public final class WebPageEntrance {
         addReadOnly(routes, List.of("/api/{view...}"), ownName, call -> page().view(call));
         addReadOnly(
                 routes,
-                List.of("/", "/web/{file...}"),
+                List.of("/", "/web/{file...}", "/docs/{page...}"),
                 ownName,
                 call -> WebPage.file(call.uri().getPath()));
+        // The relative links of the index need the slash.
+        addReadOnly(routes, List.of("/docs"), ownName, call -> HttpReply.text(301, "The manual is at /docs/.")
+                .with("Location", "/docs/"));
         if (isSecured) {
             addReadOnly(routes, GroupRoutes.PATHS, ownName, call -> page().groupPage(call));
         }

@@ -1,12 +1,13 @@
 // Shows what barnabas doctor finds.
 import {badge, element, renew} from './elements.js';
 import {counted} from './format.js';
+import {findingLink, withManualLinks} from './manual-links.js';
 import {troubles} from './pulse.js';
 import {ask} from './server.js';
 import {session} from './session.js';
 
 /** @typedef {{advice: string, command: ?string}} Remedy */
-/** @typedef {{severity: 'critical' | 'warning', summary: string, evidence: string[], remedies: Remedy[]}} Finding */
+/** @typedef {{kind?: string, severity: 'critical' | 'warning', summary: string, evidence: string[], remedies: Remedy[]}} Finding */
 /** @typedef {{findings: Finding[], muted: {kind: string, summary: string}[], unchecked: {subject: string, reason: string}[]}} Report */
 
 const MAX_SHOWN = 10;
@@ -30,12 +31,11 @@ export function showFindings(list, findings) {
 }
 
 /** @param {Finding} finding */
-function card({severity, summary, evidence, remedies}) {
-  const kind = severity === 'critical' ? 'bad' : 'warning';
-  return element(`div.finding.notice.${kind}`, {},
-    element('p', {}, element('span.severity', {}, severity), ' ', element('strong', {}, summary)),
+function card({kind, severity, summary, evidence, remedies}) {
+  return element(`div.finding.notice.${severity === 'critical' ? 'bad' : 'warning'}`, {},
+    element('p', {}, element('span.severity', {}, severity), ' ', element('strong', {}, summary), ' ', kind ? findingLink(kind) : null),
     evidence.map(sentence => element('p', {}, sentence)),
-    remedies.map(({advice, command}) => element('p.remedy', {}, element('b', {}, 'Remedy: '), advice, ' ', command && element('code', {}, command))),
+    remedies.map(({advice, command}) => element('p.remedy', {}, element('b', {}, 'Remedy: '), withManualLinks(advice), ' ', command && element('code', {}, command))),
     session() && remedies.some(remedy => remedy.command) ? element('p', {}, 'Add --command-config with your client file.') : null);
 }
 

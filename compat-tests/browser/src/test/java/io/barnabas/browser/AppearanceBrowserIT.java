@@ -79,6 +79,7 @@ class AppearanceBrowserIT {
             browser.open(page + "#/");
             awaitCharts(browser);
             inspect(browser, "overview");
+            manual(browser, page);
             chartsBeginBeforeTheVisit(browser, page);
 
             browser.click("Log out");
@@ -173,6 +174,15 @@ class AppearanceBrowserIT {
         browser.type("[name=resource]", "topic:" + TOPIC, Keys.ENTER);
         browser.awaitTexts(".question .badge", List.of("allowed"));
         inspect(browser, "access");
+    }
+
+    private void manual(Browser browser, String page) throws Exception {
+        show(browser, page + "docs/guides/recover.md", "A log is damaged", "manual");
+        browser.type("header input", "retention");
+        browser.awaitText("The best matches come first.");
+        inspect(browser, "manual-search");
+        browser.click("Cluster");
+        awaitCharts(browser);
     }
 
     private static void chartsBeginBeforeTheVisit(Browser browser, String page) {

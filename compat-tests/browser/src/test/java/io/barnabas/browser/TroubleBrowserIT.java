@@ -95,6 +95,10 @@ class TroubleBrowserIT {
             browser.awaitText("without 2 partitions that cannot be read now");
             browser.awaitTextIn(".finding.bad", "orders-0");
             browser.awaitTextIn(".finding.bad strong", "controller");
+            browser.awaitTexts(
+                    ".finding a[href='/docs/reference/findings.md#row-no-controller']", List.of("no-controller"));
+            browser.awaitTextIn(
+                    ".remedy a[href='/docs/guides/recover.md#most-controllers-are-lost']", "Most controllers are lost");
             browser.awaitText("The lag of some groups cannot be read now.");
             browser.emulateScreen(1_280, 1_400);
             browser.screenshot("outage-overview");

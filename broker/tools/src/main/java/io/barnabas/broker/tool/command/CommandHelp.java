@@ -46,7 +46,9 @@ record CommandHelp(TextWidth width) {
                 last = family.heading;
             }
         }
-        return text + width.paragraphs("\n\"barnabas help COMMAND\" explains a command.");
+        return text
+                + width.paragraphs("\n\"barnabas help COMMAND\" explains a command.\n"
+                        + "A running node serves the manual, by default at http://127.0.0.1:9644/docs/");
     }
 
     String family(CommandFamily family) {
