@@ -50,15 +50,29 @@ public final class AcknowledgedBatches {
     /** The intact batches behind bytes that a power loss may have torn. A start may put them into a stray log. */
     private final Set<Long> behindTear = new TreeSet<>();
 
+    /** The batches whose response a crash has taken, since the last acknowledged one. */
+    private final Set<Long> unanswered = new TreeSet<>();
+
     public AcknowledgedBatches(TopicPartition partition, boolean hasJournal) {
         this.partition = partition;
         this.hasJournal = hasJournal;
     }
 
     /** Takes a batch as the log has it. */
-    public void add(long baseOffset, ByteBuffer stored) {
+    public void add(SimulatedDisk disk, long baseOffset, ByteBuffer stored) {
         assertNull(batches.put(baseOffset, text(stored)), partition + " gives out offset " + baseOffset + " again");
         owed.add(baseOffset);
+        // A log has no gaps, so an acknowledgement also promises the batches before it.
+        if (!unanswered.isEmpty()) {
+            intactIn(disk, directory()).stream().filter(unanswered::contains).forEach(owed::add);
+            unanswered.clear();
+        }
+    }
+
+    /** Takes a batch that the log may have, although its producer got no response. */
+    public void addUnanswered(long baseOffset, ByteBuffer stored) {
+        batches.put(baseOffset, text(stored));
+        unanswered.add(baseOffset);
     }
 
     public Path directory() {

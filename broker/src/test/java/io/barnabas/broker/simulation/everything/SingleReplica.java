@@ -96,6 +96,7 @@ final class SingleReplica {
                 .put(records.duplicate())
                 .flip()
                 .putInt(EPOCH_POSITION, replica().leadership().epoch());
+        long endOffset = replica().log().view().logEndOffset();
         var offset = this.<ProduceResponse>call(request, Target.PRODUCE_VERSION)
                 .map(response ->
                         response.responses().get(0).partitionResponses().get(0))
@@ -103,7 +104,9 @@ final class SingleReplica {
                 .map(answer -> answer.baseOffset());
         events.log(target.topic() + ": " + stored.limit() + " bytes "
                 + offset.map(at -> "are at offset " + at).orElse("are not acknowledged"));
-        offset.ifPresent(at -> acknowledged.add(at, stored.putLong(0, at)));
+        offset.ifPresentOrElse(
+                at -> acknowledged.add(machine.disk(), at, stored.putLong(0, at)),
+                () -> acknowledged.addUnanswered(endOffset, stored.putLong(0, endOffset)));
         return offset.isPresent();
     }
 
