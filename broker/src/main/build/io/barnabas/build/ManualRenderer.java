@@ -117,7 +117,8 @@ public final class ManualRenderer {
         var first = row.getFirstChild().getFirstChild();
         if (first != null && row.getParent() instanceof TableBody) {
             var name = text(first);
-            if (NAME.matcher(name).matches() && !anchors.containsValue("row-" + name)) {
+            boolean isName = NAME.matcher(name).matches() && (first instanceof Code || name.contains("."));
+            if (isName && !anchors.containsValue("row-" + name)) {
                 anchors.put(row, "row-" + name);
             }
         }
