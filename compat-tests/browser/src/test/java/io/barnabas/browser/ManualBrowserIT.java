@@ -17,6 +17,7 @@ class ManualBrowserIT {
     Path home;
 
     @Test
+    @SuppressWarnings("try") // An interrupt while the cluster stops may end the test.
     void aVisitorFindsAnswersWithoutALogin() throws Exception {
         try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure");
                 var browser = Browser.start()) {

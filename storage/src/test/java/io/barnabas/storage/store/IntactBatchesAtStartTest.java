@@ -302,7 +302,7 @@ class IntactBatchesAtStartTest {
         append(2);
         end(RunEnding.PROCESS_ENDED);
         disk.lose(file(0));
-        disk.usableBytes(10 * BATCH_BYTES);
+        disk.usableBytes(10L * BATCH_BYTES);
 
         assertOpens("end 22, holes [0..20], aside []");
     }
