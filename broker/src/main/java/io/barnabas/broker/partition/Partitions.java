@@ -17,6 +17,8 @@ import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
@@ -192,6 +194,9 @@ public final class Partitions {
             // after
             // the tier, which limits compaction.
             log.reconfigure(order.config());
+            if (order.config().durability() == Durability.FSYNC) {
+                flushUnjournalled(log);
+            }
             online.put(partition.name(), partition);
             if (stopping) {
                 partition.leading().handOver();
@@ -204,6 +209,17 @@ public final class Partitions {
                 LOG.error("Cannot open the log of {}; trying again every second: {}", name, e.getMessage());
             }
             return null;
+        }
+    }
+
+    /** The start has flushed only the logs that the journal names, and a damaged journal may have named none. */
+    private void flushUnjournalled(PartitionLog log) {
+        try {
+            if (log.recoveryPoint() < log.view().logEndOffset()) {
+                log.flushUnlessFull(logs.clock().nowMs());
+            }
+        } catch (StorageException e) {
+            LOG.warn("{} is flushed with its next write: {}", log, e.getMessage());
         }
     }
 

@@ -29,11 +29,16 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
     /** Size of the fields before the name of the topic. */
     static final int TOPIC_AT = 46;
 
+    /** The size of a head with the longest name of a topic. */
+    static final int MAX_HEAD_BYTES = TOPIC_AT + 249;
+
     private static final int SIZE_BYTES = Integer.BYTES;
     private static final int CRC_AT = 4;
     private static final int SEQUENCE_AT = 8;
     private static final int TOPIC_ID_AT = 16;
+    private static final int PARTITION_AT = 32;
     private static final int CUT_AT = 36;
+    private static final int TOPIC_SIZE_AT = 44;
 
     /** The part of an entry before the batches. {@link #seal} fills in the sequence and the checksum. */
     static ByteBuffer head(TopicIdPartition partition, long cutOffset, int batchesBytes) {
@@ -86,34 +91,28 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
         if (bytes.getLong(at + CUT_AT) != NO_CUT) {
             return false;
         }
-        int topicBytes = bytes.getShort(at + TOPIC_AT - Short.BYTES);
+        int topicBytes = bytes.getShort(at + TOPIC_SIZE_AT);
         // No journal begins 2^32 files.
         return topicBytes > 0
                 && bytes.getInt(at + SEQUENCE_AT) == 0
                 && bytes.getInt(at) >= TOPIC_AT - SIZE_BYTES + topicBytes + RecordBatch.HEADER_SIZE_BYTES;
     }
 
-    /** The batches of an entry whose own checksums match. Precondition: {@link #mayHaveBatches}. */
-    static JournalEntry intactPart(ByteBuffer bytes) {
-        var entry = parse(bytes);
-        var intact = ByteBuffer.allocate(entry.batches.limit());
-        for (int at = 0; entry.batches.limit() - at >= RecordBatch.HEADER_SIZE_BYTES; ) {
-            long sizeBytes = RecordBatch.statedSizeBytes(entry.batches, at);
-            if (sizeBytes < RecordBatch.HEADER_SIZE_BYTES || sizeBytes > entry.batches.limit() - at) {
-                break;
-            }
-            var batch = new RecordBatch().wrap(entry.batches, at);
-            if (batch.magic() == RecordBatch.MAGIC && batch.baseOffset() >= 0 && batch.crcIsValid()) {
-                intact.put(batch.bytes());
-            }
-            at += (int) sizeBytes;
-        }
-        return new JournalEntry(entry.partition, NO_CUT, intact.flip());
+    /** The partition that a head names, whichever of its fields have changed. */
+    static TopicIdPartition partitionInDamagedHead(ByteBuffer head) {
+        return partition(head, Math.min(Short.toUnsignedInt(head.getShort(TOPIC_SIZE_AT)), head.limit() - TOPIC_AT));
     }
 
     /** Reads an entry. Returns null if the bytes are not a valid entry with this sequence. */
     static JournalEntry read(ByteBuffer bytes, long sequence) {
-        if (bytes.remaining() < TOPIC_AT || bytes.getLong(SEQUENCE_AT) != sequence) {
+        return bytes.remaining() < TOPIC_AT || sequence(bytes) != sequence
+                ? null
+                : readIgnoringSequenceField(bytes, sequence);
+    }
+
+    /** Like {@link #read}, but only the checksum must confirm the sequence. */
+    static JournalEntry readIgnoringSequenceField(ByteBuffer bytes, long sequence) {
+        if (bytes.remaining() < TOPIC_AT) {
             return null;
         }
         var crc = new CRC32C();
@@ -121,19 +120,21 @@ record JournalEntry(TopicIdPartition partition, long cutOffset, ByteBuffer batch
         if (bytes.getInt(CRC_AT) != mixed((int) crc.getValue(), sequence)) {
             return null;
         }
-        return parse(bytes);
+        int topicBytes = bytes.getShort(TOPIC_SIZE_AT);
+        return topicBytes < 0 || topicBytes > bytes.limit() - TOPIC_AT
+                ? null
+                : new JournalEntry(
+                        partition(bytes, topicBytes),
+                        bytes.getLong(CUT_AT),
+                        bytes.position(TOPIC_AT + topicBytes).slice());
     }
 
-    private static JournalEntry parse(ByteBuffer bytes) {
-        bytes.position(TOPIC_ID_AT);
-        var topicId = new Uuid(bytes.getLong(), bytes.getLong());
-        int partition = bytes.getInt();
-        long cutOffset = bytes.getLong();
-        byte[] topic = new byte[bytes.getShort()];
-        bytes.get(topic);
-        return new JournalEntry(
-                new TopicIdPartition(topicId, new String(topic, StandardCharsets.UTF_8), partition),
-                cutOffset,
-                bytes.slice());
+    private static TopicIdPartition partition(ByteBuffer head, int topicBytes) {
+        byte[] topic = new byte[topicBytes];
+        head.get(TOPIC_AT, topic);
+        return new TopicIdPartition(
+                new Uuid(head.getLong(TOPIC_ID_AT), head.getLong(TOPIC_ID_AT + Long.BYTES)),
+                new String(topic, StandardCharsets.UTF_8),
+                head.getInt(PARTITION_AT));
     }
 }

@@ -35,7 +35,7 @@ public final class JournalReplay {
     private record Cut(long position, long offset) {}
 
     private record FileEnd(long position, long sequence) {
-        static final FileEnd NO_ENTRY = new FileEnd(0, EntriesBehindFlaw.ANY_SEQUENCE);
+        static final FileEnd NO_ENTRY = new FileEnd(JournalFile.HEADER_BYTES, EntriesBehindFlaw.ANY_SEQUENCE);
     }
 
     private interface Reader {
@@ -66,17 +66,21 @@ public final class JournalReplay {
         return false;
     }
 
-    /** Like {@link #run}, but also visits the {@link EntriesBehindFlaw}, whose batches must not enter a log. */
-    public void runPastFlaws(Visitor visitor) throws IOException {
+    /**
+     * Like {@link #run}, but also visits the {@link EntriesBehindFlaw}, whose batches must not enter a log.
+     *
+     * @param damaged receives each intact batch of a damaged entry instead. Its partition may be wrong
+     */
+    public void runPastFlaws(Visitor visitor, Visitor damaged) throws IOException {
         var notBegun = new ArrayList<Path>();
         var files = files(notBegun);
         readCuts(files);
         for (var path : files) {
             read(path, batchesTo(visitor));
-            readBehindFlaw(path, batchesTo(visitor));
+            readBehindFlaw(path, visitor, damaged);
         }
         for (var path : notBegun) {
-            readBehindFlaw(path, batchesTo(visitor));
+            readBehindFlaw(path, visitor, damaged);
         }
     }
 
@@ -101,11 +105,12 @@ public final class JournalReplay {
         };
     }
 
-    private void readBehindFlaw(Path path, Reader reader) throws IOException {
+    private void readBehindFlaw(Path path, Visitor visitor, Visitor damaged) throws IOException {
         try (var channel = directory.disk().open(path)) {
             var search = search(path, channel);
-            for (var entry = search.next(); entry != null; entry = search.next()) {
-                reader.read(entry);
+            for (var found = search.next(); found != null; found = search.next()) {
+                (found.isDamaged() ? damaged : visitor)
+                        .appended(found.partition(), found.batches(), voidFrom(found.partition()));
             }
         }
     }

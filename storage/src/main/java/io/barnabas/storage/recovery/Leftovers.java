@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -44,7 +45,7 @@ final class Leftovers {
     }
 
     private static void remove(Disk disk, Path directory, List<String> names) throws IOException {
-        long firstCleaned = Long.MAX_VALUE;
+        long firstUnfinished = Long.MAX_VALUE;
         var cleaned = new ArrayList<String>();
         var swaps = new ArrayList<String>();
         for (var name : names) {
@@ -52,15 +53,18 @@ final class Leftovers {
             if (isDeleted(name)) {
                 disk.delete(directory.resolve(name));
             } else if (name.endsWith(SegmentNames.CLEANED) && offset.isPresent()) {
-                firstCleaned = Math.min(firstCleaned, offset.getAsLong());
+                firstUnfinished = Math.min(firstUnfinished, offset.getAsLong());
                 cleaned.add(name);
             } else if (name.endsWith(SegmentNames.SWAP) && offset.isPresent()) {
                 swaps.add(name);
+                if (isLogSwap(name) && isTooEarly(disk, directory, names, offset.getAsLong())) {
+                    firstUnfinished = Math.min(firstUnfinished, offset.getAsLong());
+                }
             }
         }
         var finished = new ArrayList<String>();
         for (var name : swaps) {
-            if (SegmentNames.leadingOffset(name).getAsLong() >= firstCleaned) {
+            if (SegmentNames.leadingOffset(name).getAsLong() >= firstUnfinished) {
                 disk.delete(directory.resolve(name));
             } else {
                 finished.add(name);
@@ -74,6 +78,26 @@ final class Leftovers {
         if (!finished.isEmpty()) {
             takePlace(disk, directory, finished);
         }
+    }
+
+    /**
+     * Whether a swap reaches a segment with a note, and its own first segment is still there. The notes of the replaced
+     * segments go before any of them does. So this swap has replaced nothing yet, or its last batch has a raised offset.
+     */
+    private static boolean isTooEarly(Disk disk, Path directory, List<String> names, long base) throws IOException {
+        var segment = SegmentNames.name(base, SegmentNames.LOG);
+        var noted = notedSegments(names).higher(base);
+        return noted != null
+                && names.contains(segment)
+                && nextOffset(disk, directory.resolve(segment + SegmentNames.SWAP), base, Long.MAX_VALUE) > noted;
+    }
+
+    private static NavigableSet<Long> notedSegments(List<String> names) {
+        return names.stream()
+                .flatMap(name -> SegmentList.RollNote.parse(name).stream())
+                .map(SegmentList.RollNote::baseOffset)
+                .filter(base -> names.contains(SegmentNames.name(base, SegmentNames.LOG)))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static void takePlace(Disk disk, Path directory, List<String> swaps) throws IOException {
@@ -102,10 +126,11 @@ final class Leftovers {
         install(disk, directory, byKind.get(false));
     }
 
-    /** No swap replaces the last segment, or one that is still listed. Returns the first of these behind an offset. */
+    /** No swap replaces the last segment, or one that is listed or noted. Returns the first of these behind an offset. */
     private static long firstUntouched(Disk disk, Path directory, long offset) throws IOException {
         var names = disk.list(directory);
-        var untouched = new TreeSet<>(List.of(Long.MAX_VALUE));
+        var untouched = notedSegments(names);
+        untouched.add(Long.MAX_VALUE);
         names.stream()
                 .flatMapToLong(name -> SegmentNames.baseOffset(name, SegmentNames.LOG).stream())
                 .max()

@@ -92,7 +92,16 @@ public final class LogLoader {
         if (saved.lastRun().stoppedCleanly()) {
             return Long.MAX_VALUE;
         }
-        return last().baseOffset() <= saved.recoveryPoint() ? saved.flushedOffset() : saved.recoveryPoint();
+        long checkpointed =
+                last().baseOffset() <= saved.recoveryPoint() ? saved.flushedOffset() : saved.recoveryPoint();
+        // The list may be newer than the checkpoint, and its next version has only the segments below this offset.
+        long listed = 0;
+        for (int i = 0;
+                i + 1 < segments.size() && expected.wasComplete(segments.get(i).baseOffset());
+                i++) {
+            listed = segments.get(i + 1).baseOffset();
+        }
+        return Math.max(checkpointed, listed);
     }
 
     /** Also deletes the indexes and snapshots that belong to no segment. */

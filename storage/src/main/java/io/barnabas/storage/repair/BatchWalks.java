@@ -70,6 +70,11 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
         return checksEpochs ? this::matches : WholeBatches.EpochRule.ANY;
     }
 
+    /** For a file that was put back. A repair takes no batch with a foreign epoch, and must get past it to the later ones. */
+    WholeBatches.EpochRule epochsOfCopy() {
+        return checksEpochs ? this::matches : (epoch, offset) -> matches(epoch, offset) || allows(epoch, offset);
+    }
+
     /** The size of the file that has the name of a segment now; 0 if there is none. */
     long fileBytes(Segment segment) throws IOException {
         try {

@@ -21,7 +21,6 @@ import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.recovery.Loss;
-import io.barnabas.storage.recovery.SetAsideLog;
 import io.barnabas.storage.repair.BatchWalks;
 import io.barnabas.storage.repair.MissingStart;
 import org.slf4j.Logger;
@@ -192,7 +191,7 @@ final class JournalRecovery {
         var runs = new LinkedHashMap<PartitionLog, BatchRun>();
         replay(this::restoredLog, (log, batch) -> {
             long first = batch.getLong(0);
-            long end = first + batch.getInt(LAST_DELTA_AT) + 1;
+            long end = endOffset(batch);
             var run = runs.remove(log);
             if (run != null && run.endOffset() == first) {
                 runs.put(log, new BatchRun(run.fromOffset(), end));
@@ -242,44 +241,55 @@ final class JournalRecovery {
 
     /** The journal is deleted next, and may have the only copy. */
     private void setRestAside() throws IOException {
-        var strays = new LinkedHashMap<PartitionLog, SetAsideLog>();
         // Only the cluster metadata can vouch for a partition that is named behind a flaw.
-        LogLookup lookup = partition -> store.isCurrent(partition) ? logOf(partition) : restoredLog(partition);
-        try {
-            new JournalReplay(directory).runPastFlaws(eachBatch(lookup, (log, batch) -> {
-                long first = batch.getLong(0);
-                long end = first + batch.getInt(LAST_DELTA_AT) + 1;
-                var view = log.view();
-                if (end > view.logEndOffset()) {
-                    noteLoss(log);
+        LogLookup lookup = partition ->
+                partition.partition() >= 0 && store.isCurrent(partition) ? logOf(partition) : restoredLog(partition);
+        try (var strays = new JournalStrays(directory)) {
+            var intact = eachBatch(lookup, (log, batch) -> {
+                if (noteIfAhead(log, batch) || isInHole(log, batch) || isPassedOver(log, batch)) {
+                    strays.add(log.partition(), batch);
                 }
-                if (end > view.logEndOffset()
-                        || view.damage()
-                                .firstBetween(Math.max(first, view.localStartOffset()), end)
-                                .isPresent()
-                        || isPassedOver(log, batch)) {
-                    strays.computeIfAbsent(log, key -> new SetAsideLog(directory, log.partition()))
-                            .append(batch);
+            });
+            new JournalReplay(directory).runPastFlaws(intact, (partition, batch, voidFrom) -> {
+                var log = restoredLog(partition);
+                if (log == null) {
+                    strays.add(JournalStrays.UNKNOWN_PARTITION, batch);
+                } else if (batch.getLong(0) < voidFrom && (noteIfAhead(log, batch) || lacks(log, batch))) {
+                    strays.add(log.partition(), batch);
                 }
-            }));
-            for (var stray : strays.entrySet()) {
-                LOG.warn(
-                        "The journal has records of {} that do not fit into its log. They are kept in {}",
-                        stray.getKey(),
-                        stray.getValue().force().orElseThrow());
-            }
-        } finally {
-            for (var stray : strays.values()) {
-                stray.close();
-            }
+            });
+            strays.force();
         }
+    }
+
+    /** Returns whether a batch ends behind its log. That is a loss. */
+    private boolean noteIfAhead(PartitionLog log, ByteBuffer batch) {
+        boolean isAhead = endOffset(batch) > log.view().logEndOffset();
+        if (isAhead) {
+            noteLoss(log);
+        }
+        return isAhead;
+    }
+
+    private static boolean isInHole(PartitionLog log, ByteBuffer batch) {
+        var view = log.view();
+        return view.damage()
+                .firstBetween(Math.max(batch.getLong(0), view.localStartOffset()), endOffset(batch))
+                .isPresent();
+    }
+
+    private static long endOffset(ByteBuffer batch) {
+        return batch.getLong(0) + batch.getInt(LAST_DELTA_AT) + 1;
     }
 
     /** Whether a log lacks a batch below its end, as behind a raised offset. Only a log with a flaw is read for that. */
     private boolean isPassedOver(PartitionLog log, ByteBuffer batch) throws IOException {
-        return (doubtfulEnds.containsKey(log) || !log.view().damage().isEmpty())
-                && batch.getLong(0)
-                        >= Math.max(log.compactionReach(), log.view().localStartOffset())
+        return (doubtfulEnds.containsKey(log) || !log.view().damage().isEmpty()) && lacks(log, batch);
+    }
+
+    /** Precondition: the batch does not end behind the log. */
+    private static boolean lacks(PartitionLog log, ByteBuffer batch) throws IOException {
+        return batch.getLong(0) >= Math.max(log.compactionReach(), log.view().localStartOffset())
                 && !new StoredBatches(log).has(batch);
     }
 

@@ -2,13 +2,11 @@ package io.barnabas.storage.store;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.record.RecordBatchBuilder;
@@ -18,54 +16,22 @@ import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.DamagedSegments;
-import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
-import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.repair.BatchWalks;
 import io.barnabas.storage.repair.LogCheck;
 import io.barnabas.storage.repair.SegmentRewrite;
 import io.barnabas.storage.segment.SegmentNames;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** No start deletes an intact batch. Each batch has one record, and the same size. */
-class IntactBatchesAtStartTest {
-    private static final long NOW = 1_000_000;
-    private static final Path DATA = Path.of("/data");
-    private static final Path JOURNAL = DATA.resolve("barnabas-journal-0");
-    private static final LogConfig PLAIN = LogConfig.builder().build();
-    private static final LogConfig DURABLE =
-            LogConfig.builder().durability(Durability.FSYNC).build();
-    private static final int BATCH_BYTES = batch().remaining();
-    private static final int LENGTH = 9;
-    private static final int VALUE = 70;
-
-    private SimulatedDisk disk = new SimulatedDisk();
-    private LogStore store;
-    private PartitionLog log;
-    private int leaderEpoch;
-
-    @BeforeEach
-    void create() throws IOException {
-        store = storeOnDisk();
-        log = store.create(StoredLogs.partition(0), PLAIN);
-    }
-
-    @AfterEach
-    void close() {
-        store.abandon();
-    }
-
+/** No start deletes an intact batch of a log. */
+class IntactBatchesAtStartTest extends InjuredLogFixture {
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({"PROCESS_ENDED,false,1", "PROCESS_ENDED,false,4", "UNKNOWN,true,1", "UNKNOWN,true,4"})
@@ -190,6 +156,36 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
+    void aKillDoesNotUndoTheFlushOfListedSegments() throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        append(1);
+        log.flushRolled(NOW);
+        log.listSegments();
+        end(RunEnding.PROCESS_ENDED);
+        open();
+
+        assertEquals(2, log.recoveryPoint());
+    }
+
+    @Test
+    void aChangedEpochInAFileThatIsPutBackHidesNoLaterBatch() throws IOException {
+        append(3);
+        log.skipTo(3, NOW);
+        end(RunEnding.CLEAN_STOP);
+        flip(0, 0, 15, 4);
+        var copy = disk.content(file(0)).orElseThrow();
+        disk.cut(file(0), 0);
+        open();
+        disk.putBack(file(0), copy);
+
+        try (var rewrite = new SegmentRewrite(new BatchWalks(log, false), 0)) {
+            assertEquals(0, rewrite.readOwnFile(0, 3).batches().remaining());
+            assertEquals(3, rewrite.usable(rewrite.readOwnFile(1, 3), 3, true).endOffset());
+        }
+    }
+
+    @Test
     void aNegativeBaseOffsetDoesNotEndTheStart() throws IOException {
         append(3);
         end(RunEnding.PROCESS_ENDED);
@@ -229,17 +225,6 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
-    void theJournalShowsARaisedBaseOffsetOfTheLastBatch() throws IOException {
-        log.reconfigure(DURABLE);
-        append(4);
-        end(RunEnding.UNKNOWN);
-        flip(0, 1, 6, 1);
-        disk.cut(file(0), 2 * BATCH_BYTES);
-
-        assertOpens("end 4, holes [], aside []");
-    }
-
-    @Test
     void aBatchBetweenARaisedOneAndACutOneStays() throws IOException {
         append(4);
         log.skipTo(4, NOW);
@@ -249,62 +234,6 @@ class IntactBatchesAtStartTest {
         disk.cut(file(0), 4 * BATCH_BYTES - 1);
 
         assertOpens("end 5, holes [1..2, 3..4], aside []");
-    }
-
-    @Test
-    void theJournalOfAnotherLogDecidesNothing() throws IOException {
-        append(4);
-        log = store.create(StoredLogs.partition(1), DURABLE);
-        append(1);
-        end(RunEnding.PROCESS_ENDED);
-        flip(0, 1, VALUE, 1);
-
-        assertOpens("end 4, holes [1..2], aside []");
-        assertFalse(store.hasLostRecords());
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"PROCESS_ENDED", "UNKNOWN"})
-    void theJournalGivesBackWhatItHas(RunEnding ending) throws IOException {
-        append(3);
-        flush();
-        log.reconfigure(DURABLE);
-        append(5);
-        end(ending);
-        for (int damaged : List.of(2, 3, 5, 7)) {
-            flip(0, damaged, VALUE, 1);
-        }
-
-        assertOpens("end 8, holes [2..3], aside []");
-        assertEquals(5, StoredLogs.batches(log, 3, 10_000).size());
-        disk = disk.crash(new Random(1));
-        assertOpens("end 8, holes [2..3], aside []");
-    }
-
-    @Test
-    void theJournalGivesBackADeletedSegment() throws IOException {
-        log.reconfigure(DURABLE);
-        append(2);
-        log.skipTo(2, NOW);
-        append(2);
-        end(RunEnding.PROCESS_ENDED);
-        disk.lose(file(0));
-
-        assertOpens("end 4, holes [], aside []");
-        assertEquals(4, StoredLogs.batches(log, 0, 10_000).size());
-    }
-
-    @Test
-    void theJournalDoesNotRefillADiskFromWhichTheOldestSegmentsWereDeleted() throws IOException {
-        log.reconfigure(DURABLE);
-        append(20);
-        log.skipTo(20, NOW);
-        append(2);
-        end(RunEnding.PROCESS_ENDED);
-        disk.lose(file(0));
-        disk.usableBytes(10L * BATCH_BYTES);
-
-        assertOpens("end 22, holes [0..20], aside []");
     }
 
     @Test
@@ -320,18 +249,6 @@ class IntactBatchesAtStartTest {
         disk.failWhen((operation, path) -> false);
 
         assertOpens("end 1, holes [], aside [2, 3]");
-    }
-
-    @Test
-    void theJournalsBatchesBehindAShortLogAreSetAside() throws IOException {
-        append(3);
-        log.reconfigure(DURABLE);
-        append(4);
-        end(RunEnding.PROCESS_ENDED);
-        disk.cut(file(0), BATCH_BYTES);
-
-        assertOpens("end 1, holes [], aside [3, 4, 5, 6]");
-        assertTrue(store.hasLostRecords());
     }
 
     @ParameterizedTest
@@ -545,24 +462,6 @@ class IntactBatchesAtStartTest {
         assertOpens("end 6, holes [2..3], aside []");
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {"0; end 8, holes [], aside []", "1; end 9, holes [2..3], aside [2]"})
-    void theJournalNeedsNoRoomIfItHasTheWholeEndOfALog(int unjournaled, String state) throws IOException {
-        log.reconfigure(DURABLE);
-        append(8);
-        log.reconfigure(PLAIN);
-        append(unjournaled);
-        end(RunEnding.PROCESS_ENDED);
-        flip(0, 2, VALUE, 1);
-        disk.usableBytes(0);
-
-        assertOpens(state);
-        disk = disk.crash(new Random(1));
-        assertOpens(state);
-    }
-
     @Test
     void aSecondStartStillMissesTheAbortsOfADeletedSegment() throws IOException {
         append(2);
@@ -633,92 +532,6 @@ class IntactBatchesAtStartTest {
     }
 
     @Test
-    void aBatchThatTheJournalReplacesIsNotSetAside() throws IOException {
-        log.reconfigure(DURABLE);
-        append(5);
-        end(RunEnding.PROCESS_ENDED);
-        lengthenOverNext(1);
-
-        assertOpens("end 5, holes [], aside []");
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {
-                "0; end 0, holes [], aside [0, 1, 2, 3]",
-                "14; end 0, holes [], aside [0, 1, 2, 3]",
-                "20; end 0, holes [], aside [0, 1, 2, 3]",
-                "260; end 1, holes [], aside [2, 3]"
-            })
-    void theEntriesBehindAFlawOfTheJournalAreSetAside(int position, String state) throws IOException {
-        log.reconfigure(DURABLE);
-        append(4);
-        end(RunEnding.UNKNOWN);
-        disk.cut(file(0), 0);
-        flip(JOURNAL, position, 1);
-
-        assertOpens(state);
-        assertTrue(store.hasLostRecords());
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            value = {"1; end 0, holes [], aside [0, 2, 3]", "0; end 0, holes [], aside []"})
-    void aBadEntryOfTheJournalIsTornOnlyIfItIsTheLast(int laterEntries, String state) throws IOException {
-        log.reconfigure(DURABLE);
-        for (int i = 0; i < 2; i++) {
-            StoredLogs.append(log, batch(), 0, AppendOrigin.CLIENT, NOW);
-        }
-        append(1);
-        int entryEnd = (int) disk.sizeBytes(JOURNAL);
-        append(laterEntries);
-        end(RunEnding.UNKNOWN);
-        disk.cut(file(0), 0);
-        flip(JOURNAL, entryEnd - 2 * BATCH_BYTES + VALUE, 1);
-
-        assertOpens(state);
-    }
-
-    @Test
-    void aFlawOfTheJournalCostsNothingIfTheLogIsWhole() throws IOException {
-        log.reconfigure(DURABLE);
-        append(4);
-        end(RunEnding.PROCESS_ENDED);
-        flip(JOURNAL, 260, 1);
-
-        assertOpens("end 4, holes [], aside []");
-        assertFalse(store.hasLostRecords());
-    }
-
-    @Test
-    void aRaisedOffsetDoesNotStandInForTheJournalsBatches() throws IOException {
-        append(2);
-        log.reconfigure(DURABLE);
-        append(2);
-        end(RunEnding.UNKNOWN);
-        flip(0, 1, 6, 1);
-        disk.cut(file(0), 2 * BATCH_BYTES);
-
-        assertOpens("end 258, holes [], aside [2, 3]");
-    }
-
-    @Test
-    void aLoweredEpochDoesNotMakeTheJournalCutLaterBatches() throws IOException {
-        append(1);
-        leaderEpoch = 1;
-        log.reconfigure(DURABLE);
-        append(2);
-        log.reconfigure(PLAIN);
-        append(2);
-        end(RunEnding.PROCESS_ENDED);
-        flip(0, 1, 15, 1);
-
-        assertOpens("end 5, holes [], aside []");
-    }
-
-    @Test
     void aLogThatHasLostItsTopicIdIsNamedAsSetAside() throws IOException {
         append(2);
         end(RunEnding.UNKNOWN);
@@ -751,15 +564,32 @@ class IntactBatchesAtStartTest {
         assertEquals(3, StoredLogs.batches(log, 2, 10_000).size());
     }
 
-    private void erase(int batch) {
-        disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"false; end 5, holes [], aside []", "true; end 5, holes [1..2], aside []"})
+    void aRaisedOffsetInAnInterruptedSwapDeletesNoUnlistedSegment(boolean isRetired, String state) throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        flush();
+        log.listSegments();
+        append(2);
+        log.skipTo(4, NOW);
+        append(1);
+        end(RunEnding.PROCESS_ENDED);
+        var swap = file(0).resolveSibling(file(0).getFileName() + SegmentNames.SWAP);
+        disk.putBack(swap, disk.content(file(0)).orElseThrow());
+        flip(swap, BATCH_BYTES + 7, 2);
+        if (isRetired) {
+            disk.lose(file(0));
+        }
+
+        assertOpens(state);
+        assertEquals(3, StoredLogs.batches(log, 2, 10_000).size());
     }
 
-    /** The changed record keeps the start from finding the true length. */
-    private void lengthenOverNext(int batch) {
-        var length = ByteBuffer.allocate(Integer.BYTES).putInt(2 * BATCH_BYTES - 12);
-        disk.overwrite(file(0), batch * BATCH_BYTES + Long.BYTES, length.array());
-        flip(0, batch, VALUE, 1);
+    private void erase(int batch) {
+        disk.overwrite(file(0), batch * BATCH_BYTES, new byte[BATCH_BYTES]);
     }
 
     private void giveUpFirstSegment() throws IOException {
@@ -781,83 +611,5 @@ class IntactBatchesAtStartTest {
         flip(0, 1, position, 1);
         flip(0, 3, position, 1);
         flip(5, 0, position, 1);
-    }
-
-    private static ByteBuffer batch() {
-        return new RecordBatchBuilder().append(NOW, null, new byte[8]).build();
-    }
-
-    private void append(int count) throws IOException {
-        for (int i = 0; i < count; i++) {
-            StoredLogs.append(log, batch(), leaderEpoch, AppendOrigin.CLIENT, NOW);
-            if (log.config().durability() == Durability.FSYNC) {
-                var commit = store.newGroupCommit();
-                commit.add(log);
-                commit.run();
-            }
-        }
-    }
-
-    private void flush() throws IOException {
-        log.flush(NOW);
-        store.checkpoint();
-    }
-
-    private void end(RunEnding ending) {
-        if (ending == RunEnding.CLEAN_STOP) {
-            store.close();
-            return;
-        }
-        if (ending == RunEnding.PROCESS_ENDED) {
-            log.directory().markers().markIntact();
-        }
-        store.abandon();
-    }
-
-    private static Path file(long baseOffset) {
-        return DATA.resolve("topic-0").resolve("%020d.log".formatted(baseOffset));
-    }
-
-    private void flip(long baseOffset, int batch, int position, int mask) {
-        flip(file(baseOffset), batch * BATCH_BYTES + position, mask);
-    }
-
-    private void flip(Path file, int position, int mask) {
-        byte old = disk.content(file).orElseThrow()[position];
-        disk.overwrite(file, position, new byte[] {(byte) (old ^ mask)});
-    }
-
-    private LogStore storeOnDisk() {
-        var config = StoredLogs.builder(PLAIN, DATA).pageCacheId(path -> Optional.of("boot"));
-        return LogStore.open(config.build(), disk, () -> NOW);
-    }
-
-    private void open() {
-        store = storeOnDisk();
-        log = StoredLogs.log(store, 0);
-    }
-
-    private void assertOpens(String state) {
-        open();
-        assertEquals(state, state());
-    }
-
-    private String state() {
-        var holes = log.view().damage().ranges().stream()
-                .filter(range -> !range.isEmpty())
-                .map(range -> range.fromOffset() + ".." + range.endOffset())
-                .toList();
-        var aside = new TreeSet<Long>();
-        for (var stray : store.strays().setAside()) {
-            for (var file : disk.filesIn(stray.path(), ".log")) {
-                var bytes = ByteBuffer.wrap(disk.content(file).orElseThrow());
-                for (int at = 0; at + BATCH_BYTES <= bytes.limit(); at += BATCH_BYTES) {
-                    if (bytes.slice(at + 16, BATCH_BYTES - 16).equals(batch().slice(16, BATCH_BYTES - 16))) {
-                        aside.add(bytes.getLong(at));
-                    }
-                }
-            }
-        }
-        return "end " + log.view().logEndOffset() + ", holes " + holes + ", aside " + aside;
     }
 }

@@ -92,12 +92,14 @@ public final class AcknowledgedBatches {
     }
 
     /** Called before the first start after a power loss. */
-    public void lostPower(SimulatedDisk disk) {
+    public void lostPower(SimulatedDisk disk, boolean isJournalDamaged) {
         var intact = intactIn(disk, directory());
+        boolean isReplayed = hasJournal && !isJournalDamaged;
         // Without its id, the log may be that of a deleted topic.
-        boolean hasTopicId = hasJournal || hasTopicId(disk);
+        boolean hasTopicId = isReplayed || hasTopicId(disk);
         long from = recoveryPoint(disk);
-        if (hasJournal) {
+        var journalled = intactIn(filesOf(disk, journalFiles(disk)));
+        if (isReplayed) {
             // A last file that was cut short ends the log too, and the journal's batches do not fit behind it.
             from = Math.min(from, intact.stream().max(Long::compare).orElse(0L));
             intact.addAll(owed);
@@ -105,7 +107,7 @@ public final class AcknowledgedBatches {
         batches.tailMap(from, true).keySet().stream()
                 .dropWhile(offset -> hasTopicId && intact.contains(offset))
                 .forEach(offset -> {
-                    if (owed.remove(offset) && intact.contains(offset)) {
+                    if (owed.remove(offset) && (intact.contains(offset) || journalled.contains(offset))) {
                         behindTear.add(offset);
                     }
                 });
@@ -198,14 +200,26 @@ public final class AcknowledgedBatches {
     }
 
     private static List<String> segmentsIn(SimulatedDisk disk, Path directory) {
-        return (disk.exists(directory) ? disk.filesIn(directory, SegmentNames.LOG) : List.<Path>of())
-                .stream()
-                        .map(file -> text(ByteBuffer.wrap(disk.content(file).orElseThrow())))
-                        .toList();
+        return filesOf(disk, disk.exists(directory) ? disk.filesIn(directory, SegmentNames.LOG) : List.of());
+    }
+
+    public static List<Path> journalFiles(SimulatedDisk disk) {
+        return disk.filesIn(SimulatedNode.LOG_DIR, "").stream()
+                .filter(file -> file.getFileName().toString().startsWith(OwnFile.JOURNAL.prefix()))
+                .toList();
+    }
+
+    private static List<String> filesOf(SimulatedDisk disk, List<Path> files) {
+        return files.stream()
+                .map(file -> text(ByteBuffer.wrap(disk.content(file).orElseThrow())))
+                .toList();
     }
 
     private Set<Long> intactIn(SimulatedDisk disk, Path directory) {
-        var files = segmentsIn(disk, directory);
+        return intactIn(segmentsIn(disk, directory));
+    }
+
+    private Set<Long> intactIn(List<String> files) {
         return batches.keySet().stream()
                 .filter(offset -> files.stream().anyMatch(file -> file.contains(batches.get(offset))))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -61,6 +61,11 @@ class EverythingSimulation {
     }
 
     @Test
+    void aStartFlushesWhatALostJournalHad() {
+        Seeds.run(SeedRange.of(1, 5), seed -> runSingleNode(seed, SingleNodeRun::loseJournalAndThenPower));
+    }
+
+    @Test
     @Tag("long")
     void aSingleNodeKeepsEachIntactBatchWithNewSeeds() {
         runAll(SeedRange.of(NewSeeds.first(), Integer.MAX_VALUE), EverythingSimulation::runSingleNode);
@@ -160,7 +165,15 @@ class EverythingSimulation {
     }
 
     private static void runSingleNode(long seed) {
-        simulate(seed, new EventQueue(seed, Integer.MAX_VALUE), "A single node", time -> new SingleNodeRun(time).run());
+        runSingleNode(seed, SingleNodeRun::run);
+    }
+
+    private static void runSingleNode(long seed, Consumer<SingleNodeRun> run) {
+        simulate(
+                seed,
+                new EventQueue(seed, Integer.MAX_VALUE),
+                "A single node",
+                time -> run.accept(new SingleNodeRun(time)));
     }
 
     private static void simulate(long seed, EventQueue events, String title, Consumer<SimulatedTime> run) {

@@ -78,8 +78,9 @@ final class SingleNodeRun implements WorkWatcher {
             sometimes(0.4, SingleReplica::putSegmentBack);
             sometimes(0.4, SingleReplica::injure);
             sometimes(0.1, SingleReplica::injure);
+            boolean isJournalDamaged = events.chance(0.3) && injureJournal();
             if ((losesPower || hasEndedBeforeItsMarkers()) && !isClean) {
-                topics.forEach(SingleReplica::lostPower);
+                topics.forEach(topic -> topic.lostPower(isJournalDamaged));
             } else if (!isClean) {
                 topics.forEach(SingleReplica::wasKilled);
             }
@@ -100,6 +101,33 @@ final class SingleNodeRun implements WorkWatcher {
             topic.awaitWhole();
             topic.audit();
         }
+    }
+
+    /** After the kill, only the page cache has the acknowledged batches. */
+    void loseJournalAndThenPower() {
+        time.await("the node serves", () -> machine.node().isServing());
+        var topic = new SingleReplica(time, cluster, "journalled", true);
+        assertTrue(topic.write() && topic.write(), "The node refuses a batch");
+        for (var crash : List.of(Crash.KILL, Crash.POWER_LOSS)) {
+            machine.crash(crash);
+            AcknowledgedBatches.journalFiles(machine.disk()).forEach(machine.disk()::lose);
+            machine.start();
+            time.await("the node leads", topic::leads);
+        }
+        topic.audit();
+    }
+
+    /** Returns false if the journal has no bytes. */
+    private boolean injureJournal() {
+        var disk = machine.disk();
+        var files = AcknowledgedBatches.journalFiles(disk).stream()
+                .filter(file -> disk.content(file).orElseThrow().length > 0)
+                .toList();
+        if (!files.isEmpty()) {
+            var file = events.oneOf(files);
+            events.log(file + " " + new FileFaults(events).strike(disk, file));
+        }
+        return !files.isEmpty();
     }
 
     /** The next start must then assume a power loss. */

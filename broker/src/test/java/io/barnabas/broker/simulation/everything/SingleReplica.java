@@ -158,8 +158,8 @@ final class SingleReplica {
         }
     }
 
-    void lostPower() {
-        acknowledged.lostPower(machine.disk());
+    void lostPower(boolean isJournalDamaged) {
+        acknowledged.lostPower(machine.disk(), isJournalDamaged);
     }
 
     void wasKilled() {
