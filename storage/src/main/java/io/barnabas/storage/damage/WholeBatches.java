@@ -94,7 +94,7 @@ public final class WholeBatches {
             } else if (position > nextPosition && header.baseOffset == nextOffset && !hasNoGapBehind(header)) {
                 // The bad bytes have reached its base offset, which now is that of the batch before it.
                 position = header.endPosition;
-            } else if (overlapsSuccessor(header)) {
+            } else if (overlapsSuccessor(header) && !(position > nextPosition && hasLoweredSuccessor(header))) {
                 // Either base offset may be the wrong one, but a lowered one leaves a gap behind its batch.
                 var successor = headerAt(header.endPosition);
                 position = hasNoGapBehind(successor) ? successor.position : successor.endPosition;
@@ -179,12 +179,21 @@ public final class WholeBatches {
         return successor != null && nextOffset < successor.baseOffset && successor.baseOffset < header.nextOffset;
     }
 
+    /** Whether the next batch would just fill the offsets between this one and the one after it. */
+    private boolean hasLoweredSuccessor(Header header) throws IOException {
+        var successor = headerAt(header.endPosition);
+        return goesOnWith(header.nextOffset + successor.nextOffset - successor.baseOffset, successor.endPosition);
+    }
+
     private boolean hasNoGapBehind(Header header) throws IOException {
+        return goesOnWith(header.nextOffset, header.endPosition);
+    }
+
+    private boolean goesOnWith(long offset, int position) throws IOException {
         // The next batch may be cut short.
-        return header.nextOffset == endOffset
-                || (file.sizeBytes() - header.endPosition >= Long.BYTES
-                        && header.nextOffset
-                                == file.slice(header.endPosition, Long.BYTES).getLong(0));
+        return offset == endOffset
+                || (file.sizeBytes() - position >= Long.BYTES
+                        && offset == file.slice(position, Long.BYTES).getLong(0));
     }
 
     private int nextStart(int position, Header header) throws IOException {
@@ -207,7 +216,7 @@ public final class WholeBatches {
     private int indexedAfter(int position) throws IOException {
         try {
             int indexed = segment.offsetIndex().startAtOrAfterPosition(position + 1);
-            while (position < indexed && indexed < file.sizeBytes() && headerAt(indexed) == null) {
+            while (position < indexed && indexed < file.sizeBytes() && !hasOwnHeaderAt(indexed)) {
                 int next = segment.offsetIndex().startAtOrAfterPosition(indexed + 1);
                 indexed = next > indexed ? next : -1;
             }
@@ -216,6 +225,11 @@ public final class WholeBatches {
             ignoreIfDamage(e);
             return file.sizeBytes();
         }
+    }
+
+    private boolean hasOwnHeaderAt(int position) throws IOException {
+        var header = headerAt(position);
+        return header != null && segment.baseOffset() <= header.baseOffset && header.baseOffset < endOffset;
     }
 
     /** The index only gives hints. If the disk fails, the reads of the batches show it. */

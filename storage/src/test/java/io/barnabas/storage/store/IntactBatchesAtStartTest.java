@@ -3,6 +3,7 @@ package io.barnabas.storage.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,9 +133,7 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
         log.reconfigure(LogConfig.builder().indexIntervalBytes(0).build());
         append(4);
         disk.overwrite(file(0), 0, new byte[BATCH_BYTES + Long.BYTES]);
-        var check = new LogCheck(new BatchWalks(log, false), Optional.empty());
-        check.checkSegment(0);
-        check.mark();
+        checkFirstSegment();
 
         assertEquals("end 4, holes [0..2], aside []", state());
     }
@@ -183,6 +182,29 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
             assertEquals(0, rewrite.readOwnFile(0, 3).batches().remaining());
             assertEquals(3, rewrite.usable(rewrite.readOwnFile(1, 3), 3, true).endOffset());
         }
+    }
+
+    @Test
+    void aLoweredOffsetDoesNotCostTheBatchBetweenItAndOtherDamage() throws IOException {
+        append(6);
+        flip(0, 1, VALUE, 1);
+        flip(0, 3, 7, 1);
+        checkFirstSegment();
+
+        assertEquals("end 6, holes [1..2, 3..4], aside []", state());
+    }
+
+    @Test
+    void anIndexEntryThatLeadsIntoABatchHidesNoOther() throws IOException {
+        log.reconfigure(LogConfig.builder().indexIntervalBytes(0).build());
+        append(5);
+        // As in a file that was put back, a batch is not where the index has it. Its epoch passes for a length there.
+        var moved = batch().putLong(0, 2).putInt(12, BATCH_BYTES);
+        disk.overwrite(file(0), BATCH_BYTES, new byte[3 * BATCH_BYTES]);
+        disk.overwrite(file(0), 2 * BATCH_BYTES - Integer.BYTES, Arrays.copyOf(moved.array(), BATCH_BYTES));
+        checkFirstSegment();
+
+        assertEquals("end 5, holes [1..2, 3..4], aside []", state());
     }
 
     @Test
@@ -523,9 +545,7 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
         log.skipTo(4, NOW);
         flip(0, 1, 7, 2);
         erase(2);
-        var check = new LogCheck(new BatchWalks(log, false), Optional.empty());
-        check.checkSegment(0);
-        check.mark();
+        checkFirstSegment();
         giveUpFirstSegment();
 
         assertEquals("end 4, holes [], aside [3]", state());
@@ -586,6 +606,12 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
 
         assertOpens(state);
         assertEquals(3, StoredLogs.batches(log, 2, 10_000).size());
+    }
+
+    private void checkFirstSegment() throws IOException {
+        var check = new LogCheck(new BatchWalks(log, false), Optional.empty());
+        check.checkSegment(0);
+        check.mark();
     }
 
     private void erase(int batch) {
