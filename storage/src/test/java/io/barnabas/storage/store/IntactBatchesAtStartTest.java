@@ -3,7 +3,6 @@ package io.barnabas.storage.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,9 +198,10 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
         log.reconfigure(LogConfig.builder().indexIntervalBytes(0).build());
         append(5);
         // As in a file that was put back, a batch is not where the index has it. Its epoch passes for a length there.
-        var moved = batch().putLong(0, 2).putInt(12, BATCH_BYTES);
+        var moved = ByteBuffer.allocate(BATCH_BYTES);
+        moved.put(batch()).putLong(0, 2).putInt(12, BATCH_BYTES);
         disk.overwrite(file(0), BATCH_BYTES, new byte[3 * BATCH_BYTES]);
-        disk.overwrite(file(0), 2 * BATCH_BYTES - Integer.BYTES, Arrays.copyOf(moved.array(), BATCH_BYTES));
+        disk.overwrite(file(0), 2 * BATCH_BYTES - Integer.BYTES, moved.array());
         checkFirstSegment();
 
         assertEquals("end 5, holes [1..2, 3..4], aside []", state());

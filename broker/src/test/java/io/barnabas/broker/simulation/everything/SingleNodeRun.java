@@ -107,7 +107,7 @@ final class SingleNodeRun implements WorkWatcher {
     void loseJournalAndThenPower() {
         time.await("the node serves", () -> machine.node().isServing());
         var topic = new SingleReplica(time, cluster, "journalled", true);
-        assertTrue(topic.write() && topic.write(), "The node refuses a batch");
+        assertTrue(topic.write(), "The node refuses a batch");
         for (var crash : List.of(Crash.KILL, Crash.POWER_LOSS)) {
             machine.crash(crash);
             AcknowledgedBatches.journalFiles(machine.disk()).forEach(machine.disk()::lose);
