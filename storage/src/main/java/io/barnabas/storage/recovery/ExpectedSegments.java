@@ -331,13 +331,17 @@ final class ExpectedSegments {
     }
 
     /** Deletes the notes that are no longer needed or true, and returns the others. */
-    List<RollNote> keepNotesOf(List<Segment> segments) throws IOException {
+    List<RollNote> keepNotesOf(List<Segment> segments, LogDamage damage) throws IOException {
         var kept = new ArrayList<RollNote>(0);
         for (var note : notes) {
             long base = note.baseOffset();
-            boolean isClosed =
-                    segments.subList(0, segments.size() - 1).stream().anyMatch(segment -> segment.baseOffset() == base);
-            if (isClosed && !closed.containsKey(base)) {
+            // A power loss may bring back the note of an earlier, longer segment. After a kill, that would count as
+            // certain.
+            boolean isTrue = segments.subList(0, segments.size() - 1).stream()
+                    .anyMatch(segment -> segment.baseOffset() == base
+                            && (note.sizeBytes() <= segment.sizeBytes()
+                                    || !damage.inSegment(base).isEmpty()));
+            if (isTrue && !closed.containsKey(base)) {
                 kept.add(note);
             } else {
                 logDirectory.disk().delete(directory.resolve(note.fileName()));

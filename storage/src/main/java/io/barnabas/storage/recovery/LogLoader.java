@@ -83,7 +83,7 @@ public final class LogLoader {
                 producers,
                 damage,
                 expected.stored(),
-                expected.keepNotesOf(segments));
+                expected.keepNotesOf(segments, damage));
         return new Recovered<>(loaded, found.loss());
     }
 

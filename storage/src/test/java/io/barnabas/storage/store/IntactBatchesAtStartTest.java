@@ -208,6 +208,21 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
     }
 
     @Test
+    void anOldNoteThatAPowerLossBringsBackRaisesNoAlarmAfterAKill() throws IOException {
+        append(2);
+        log.skipTo(2, NOW);
+        append(1);
+        end(RunEnding.UNKNOWN);
+        disk.lose(file(0).resolveSibling(new SegmentList.RollNote(0, 2L * BATCH_BYTES).fileName()));
+        disk.putBack(file(0).resolveSibling(new SegmentList.RollNote(0, 3L * BATCH_BYTES).fileName()), new byte[0]);
+        open();
+        end(RunEnding.PROCESS_ENDED);
+        open();
+
+        assertEquals(List.of(), log.view().damage().ranges());
+    }
+
+    @Test
     void aNegativeBaseOffsetDoesNotEndTheStart() throws IOException {
         append(3);
         end(RunEnding.PROCESS_ENDED);
