@@ -2,10 +2,12 @@ package io.barnabas.broker.coordinator.group;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.coordinator.Moment;
+import io.barnabas.broker.coordinator.group.migration.EmbeddedProtocol;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
@@ -14,7 +16,11 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest.TopicPartitions;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.barnabas.protocol.message.ConsumerProtocolSubscription;
+import io.barnabas.protocol.message.JoinGroupRequest;
+import io.barnabas.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.wire.WireWriter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -372,6 +378,39 @@ class ConsumerGroupTest {
         driver.stableGroupOfOne();
         assertEquals("Stable", driver.state());
         assertEquals("Stable", driver.failOver().state());
+    }
+
+    /** The new member has no topic yet, so it does not cause a new assignment itself. */
+    @Test
+    void anUpgradeTakesAwayATopicThatAClassicMemberHasUnsubscribedFrom() {
+        var join = driver.join(classicJoin("", "t"), 3);
+        driver.pass(ShardDriver.INITIAL_DELAY_MS);
+        String classic = join.joined().memberId();
+        var all = EmbeddedProtocol.assignment(Map.of(topicId(), List.of(0, 1, 2, 3)), subscription("t"), driver.topics);
+        var sync = ShardDriver.syncRequest(classic, join.joined().generationId());
+        sync.assignments()
+                .add(new SyncGroupRequestAssignment().memberId(classic).assignment(all));
+        driver.sync(sync);
+        driver.join(classicJoin(classic));
+
+        heard(joining("a"));
+
+        int epoch = driver.join(classicJoin(classic)).joined().generationId();
+        var assignment = driver.sync(classic, epoch).synced().assignment();
+        assertEquals(Map.of(), EmbeddedProtocol.partitions(EmbeddedProtocol.assignment(assignment), driver.topics));
+    }
+
+    private static JoinGroupRequest classicJoin(String memberId, String... topics) {
+        var request = ShardDriver.joinRequest(memberId, "range");
+        request.protocols().get(0).metadata(subscription(topics));
+        return request;
+    }
+
+    private static byte[] subscription(String... topics) {
+        var writer = new WireWriter();
+        writer.int16((short) 1);
+        new ConsumerProtocolSubscription().topics(List.of(topics)).write(writer, (short) 1);
+        return writer.toByteArray();
     }
 
     /** The broker limits the memory for members by this count. */

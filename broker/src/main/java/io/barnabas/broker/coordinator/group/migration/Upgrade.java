@@ -164,12 +164,19 @@ public final class Upgrade {
 
     /**
      * Whether a converted group needs a new assignment. It does if some partitions have no owner, for example because
-     * topics have grown. It also does if the group was converted before its first generation, because members would
-     * take its epoch 0 for "not joined".
+     * topics have grown, or if a member has unsubscribed from a topic that it owns. It also does if the group was
+     * converted before its first generation, because members would take its epoch 0 for "not joined".
      */
     public static boolean isStale(ConsumerGroup converted, Topics topics) {
         if (converted.generation() == 0) {
             return true;
+        }
+        for (var member : converted.members()) {
+            for (var id : converted.target(member.id()).keySet()) {
+                if (!member.profile().topics().contains(topics.byId(id).name())) {
+                    return true;
+                }
+            }
         }
         for (String name : converted.subscribedTopics().topics()) {
             var topic = topics.byName(name);
