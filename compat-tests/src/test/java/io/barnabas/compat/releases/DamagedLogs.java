@@ -59,11 +59,11 @@ final class DamagedLogs implements ReleasedState {
         } else {
             Files.delete(segmentOfHole(REPAIRED, ".timeindex"));
         }
-        var topics = DAMAGED.topic() + " " + REPAIRED;
-        assertTrue(damage(release, "check " + topics).contains(LOSS));
+        var checked = damage(release, "check " + DAMAGED.topic() + " " + REPAIRED);
+        assertTrue(checked.contains(LOSS), checked::toString);
         // A release lists a repair only a moment after its end, so its check may return without it.
         var rows = List.of(LOSS, repair());
-        Side.await("the release lists " + rows, () -> rows.equals(damage(release, "list " + topics)));
+        Side.await("the release lists " + rows, () -> rows.equals(damage(release, "list")));
     }
 
     /** The list is that of the whole cluster, so it would also show a false alarm. */
