@@ -182,9 +182,8 @@ final class ProduceAppend implements Runnable, Completion {
         if (finished) {
             return;
         }
-        finished = true;
         call.reject(response, error, message);
-        call.finishedOne();
+        finish(ErrorCode.NONE);
     }
 
     /**

@@ -12,7 +12,7 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.record.RecordBatch;
 
 /**
- * Keeps the batches that a producer has in flight from overtaking one that was refused with a temporary error. A log
+ * Keeps the batches that a producer has in flight from overtaking a refused one that it will send again. A log
  * takes any sequence number from a producer that it does not know, and could then never take the retry. See
  * decisions/0079. Any thread.
  */
@@ -20,6 +20,7 @@ final class RefusedBatches {
     /** An entry is needed only until the next requests of its connection have arrived. */
     private static final int MAX_ENTRIES = 10_000;
 
+    private static final int RECORD_COUNT_AT = 57;
     private static final short FIRST_TOPIC_ID_VERSION = 13;
 
     /** The batches of one producer for one partition. The topic is hashed, because its name may be very long. */
@@ -44,22 +45,33 @@ final class RefusedBatches {
 
     /** Remembers the refusal if the batch has a producer id, and will be sent again. */
     void add(RequestContext context, TopicIdPartition partition, ByteBuffer batch, ErrorCode error) {
-        if (!ErrorCategories.isTemporary(error)
-                || batch.remaining() < RecordBatch.HEADER_SIZE_BYTES
-                || ProduceChecks.producerId(batch) == RecordBatch.NO_PRODUCER_ID) {
+        if (batch.remaining() < RecordBatch.HEADER_SIZE_BYTES
+                || ProduceChecks.producerId(batch) == RecordBatch.NO_PRODUCER_ID
+                || !isSentAgain(batch, error)) {
             return;
         }
+        // An error about this batch would make a client give up the later ones, or split them.
+        var ofLater = ErrorCategories.isTemporary(error) ? error : ErrorCode.REQUEST_TIMED_OUT;
         synchronized (this) {
             refusals.put(
-                    streamOf(context, partition, batch), new LastRefusal(ProduceChecks.baseSequence(batch), error));
+                    streamOf(context, partition, batch), new LastRefusal(ProduceChecks.baseSequence(batch), ofLater));
             if (refusals.size() > MAX_ENTRIES) {
                 refusals.remove(refusals.keySet().iterator().next());
             }
         }
     }
 
+    private static boolean isSentAgain(ByteBuffer batch, ErrorCode error) {
+        return switch (error) {
+            // The Java client splits it.
+            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> batch.getInt(batch.position() + RECORD_COUNT_AT) > 1;
+            case CORRUPT_MESSAGE, CONCURRENT_TRANSACTIONS, THROTTLING_QUOTA_EXCEEDED -> true;
+            default -> ErrorCategories.isTemporary(error);
+        };
+    }
+
     /**
-     * The error of the refused batch that this one would overtake, or NONE. A producer begins its retries with its oldest
+     * A temporary error if this batch would overtake a refused one, or NONE. A producer begins its retries with its oldest
      * batch, so one that does not follow the last refused one overtakes nothing.
      */
     synchronized ErrorCode errorBefore(RequestContext context, TopicIdPartition partition, ByteBuffer batch) {

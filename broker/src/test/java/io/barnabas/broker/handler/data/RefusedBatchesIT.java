@@ -58,6 +58,41 @@ class RefusedBatchesIT {
         }
     }
 
+    @Test
+    void norABatchThatIsSentAgainInPartsOrAfterItsDamage() throws Exception {
+        var half = "x".repeat(600_000);
+        try (var broker = TestBroker.start(home);
+                var client = new RawClient(broker.port())) {
+            createTopic(client, List.of(1));
+            assertEquals(ErrorCode.MESSAGE_TOO_LARGE, write(client, Batches.idempotent(7, 0, 0, half, half)));
+            assertEquals(ErrorCode.REQUEST_TIMED_OUT, write(client, 7, 2));
+            for (int sequence = 0; sequence < 3; sequence++) {
+                assertEquals(ErrorCode.NONE, write(client, 7, sequence));
+            }
+
+            var damaged = Batches.idempotent(8, 0, 0, "a kettle");
+            assertEquals(ErrorCode.CORRUPT_MESSAGE, write(client, damaged.put(damaged.limit() - 2, (byte) 0)));
+            assertEquals(ErrorCode.REQUEST_TIMED_OUT, write(client, 8, 1));
+            assertEquals(ErrorCode.NONE, write(client, 8, 0));
+        }
+    }
+
+    @Test
+    void aProducerThatGivesUpALargeBatchIsNotBlocked() throws Exception {
+        var half = "x".repeat(600_000);
+        try (var broker = TestBroker.start(home);
+                var client = new RawClient(broker.port())) {
+            createTopic(client, List.of(1));
+            assertEquals(ErrorCode.MESSAGE_TOO_LARGE, write(client, Batches.idempotent(7, 0, 0, half, half)));
+            assertEquals(ErrorCode.REQUEST_TIMED_OUT, write(client, 7, 2));
+            assertEquals(ErrorCode.NONE, write(client, 7, 2));
+
+            // No client can split one record.
+            assertEquals(ErrorCode.MESSAGE_TOO_LARGE, write(client, Batches.idempotent(8, 0, 0, half + half)));
+            assertEquals(ErrorCode.NONE, write(client, 8, 1));
+        }
+    }
+
     private static void assertOrderIsKept(RawClient client, ErrorCode error) throws IOException {
         assertEquals(error, write(client, 7, 1));
         assertEquals(error, write(client, 7, 2));
