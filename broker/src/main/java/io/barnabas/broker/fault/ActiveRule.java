@@ -70,7 +70,7 @@ public final class ActiveRule {
 
     /** Counts a hit. Returns false if the rule has been removed, or if the client has left and would not see the fault. */
     synchronized boolean fire(RequestContext context) {
-        if (isRemoved || context.connection().isClosed()) {
+        if (isRemoved || context.connection().hasInputEnded()) {
             return false;
         }
         LOG.info("{} has hit {}", this, TerminalEscapes.name(context.describe()));

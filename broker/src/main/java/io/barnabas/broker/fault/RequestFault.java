@@ -43,7 +43,7 @@ record RequestFault(ActiveRule rule, Handler<ApiMessage> handler, RequestContext
         }
         rule.giveBack();
         // What a client has left behind must not slip past the rule.
-        return context.connection().isClosed() ? CompletableFuture.failedFuture(lose(null)) : request.proceed();
+        return context.connection().hasInputEnded() ? CompletableFuture.failedFuture(lose(null)) : request.proceed();
     }
 
     /** A write that fails by itself is no hit, or a test would pass without the duplicate that it has asked for. */
@@ -90,8 +90,8 @@ record RequestFault(ActiveRule rule, Handler<ApiMessage> handler, RequestContext
         var pause = rule.untilRemoved();
         var connection = context.connection();
         connection.thread().execute(() -> {
-            connection.whenClosed(pause, () -> pause.complete(false));
-            var unused = pause.thenRunAsync(() -> connection.whenClosed(pause, null), connection.thread());
+            connection.whenInputEnds(pause, () -> pause.complete(false));
+            var unused = pause.thenRunAsync(() -> connection.whenInputEnds(pause, null), connection.thread());
         });
         return pause;
     }

@@ -13,6 +13,7 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 
 /**
  * Sets up new connections: creates the channel handlers that let clients log in, decode requests, call their handlers
@@ -49,14 +50,16 @@ record ConnectionPipeline(
                 : new LoginGate(secured, registry, connection, loginThread, closings, responses);
         var builder = gate == null ? guards.logins().builders().ofListener(connection.listenerName()) : null;
         var naming = builder == null ? null : new PrincipalGate(builder, connection, closings);
-        var frames = new FrameDecoder(
-                settings.requestMaxBytes(), limits.memory(), takesMore(gate, naming, responses), closings);
+        var takesMore = takesMore(gate, naming, responses);
+        var frames = new FrameDecoder(settings.requestMaxBytes(), limits.memory(), takesMore, closings);
         var role = limits.roleOf(connection.listenerName());
         var admission = new ConnectionAdmission(limits.count(), connection, role, secured != null, closings, () -> {
             connection.observedBy(ClientObserver.NONE);
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
             TcpCork.addTo(channel);
+            // A failover begins when the connections of a node have closed.
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         });
         var decoder = new RequestDecoder(
                 registry,
@@ -94,7 +97,9 @@ record ConnectionPipeline(
         } else if (naming != null) {
             pipeline.addLast(naming);
         }
-        pipeline.addLast(decoder, responses);
+        var halfClosure =
+                new HalfClosure(connection, responses, () -> frames.hasWaitingBytes() || !takesMore.getAsBoolean());
+        pipeline.addLast(halfClosure, decoder, responses);
     }
 
     /** A connection has at most one of the gates. */

@@ -7,7 +7,6 @@ import io.barnabas.broker.security.principal.ForeignBuilder;
 import io.barnabas.protocol.message.ApiKey;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -25,7 +24,7 @@ final class PrincipalGate extends ChannelDuplexHandler {
     /** Null unless a request waits. */
     private Frame first;
 
-    private boolean hasClientLeft;
+    private boolean hasInputEnded;
 
     PrincipalGate(ForeignBuilder builder, Connection connection, ClosingLog closings) {
         this.builder = builder;
@@ -46,8 +45,6 @@ final class PrincipalGate extends ChannelDuplexHandler {
             return;
         }
         first = (Frame) message;
-        // A producer with acks=0 may leave at once. Closing would drop its records.
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         context.pipeline().addFirst(new HeldFlushes());
         var address = connection.clientAddress();
         var tls = LoginPluginCalls.tlsOf(channel);
@@ -67,12 +64,11 @@ final class PrincipalGate extends ChannelDuplexHandler {
         first = null;
         connection.authenticatedAs(principal);
         context.pipeline().remove(this);
-        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         context.fireChannelRead(frame);
         frames.resume();
         allowFlushes(context);
-        if (hasClientLeft) {
-            frames.closeForClient();
+        if (hasInputEnded) {
+            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         }
     }
 
@@ -96,15 +92,18 @@ final class PrincipalGate extends ChannelDuplexHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (!(event instanceof ChannelInputShutdownEvent)) {
-            context.fireUserEventTriggered(event);
-        } else if (isProduce(first)
-                || context.pipeline().get(FrameDecoder.class).hasWaitingBytes()) {
-            hasClientLeft = true;
+        if (event instanceof ChannelInputShutdownEvent && mayHoldRecords(context)) {
+            // A producer with acks=0 may leave at once. A close before the builder has answered would drop its records.
+            hasInputEnded = true;
         } else {
-            // No record can be lost, and closing withdraws the call to the builder.
-            context.channel().close();
+            context.fireUserEventTriggered(event);
         }
+    }
+
+    private boolean mayHoldRecords(ChannelHandlerContext context) {
+        return first != null
+                && (isProduce(first)
+                        || context.pipeline().get(FrameDecoder.class).hasWaitingBytes());
     }
 
     @Override
@@ -115,15 +114,13 @@ final class PrincipalGate extends ChannelDuplexHandler {
     }
 
     /** TLS answers a client's close_notify. If that client has left, it resets the connection, and Netty closes it. */
-    private final class HeldFlushes extends ChannelOutboundHandlerAdapter {
+    private static final class HeldFlushes extends ChannelOutboundHandlerAdapter {
         @Override
         public void flush(ChannelHandlerContext context) {}
 
         @Override
         public void handlerRemoved(ChannelHandlerContext context) {
-            if (!hasClientLeft) {
-                context.flush();
-            }
+            context.flush();
         }
     }
 }

@@ -71,6 +71,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     /** Whether a request was not handled. No later one may be, because its records would overtake. */
     private boolean hasGap;
 
+    private long finishedRequests;
     private boolean flushPosted;
     private int lastCopiedBytes;
 
@@ -129,6 +130,14 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 && (unanswered.isEmpty() || (unanswered.peekLast().overlaps() && !backlog.isFull()))
                 && (unanswered.isEmpty() || !connection.awaitsAuthorizer())
                 && mayBegin();
+    }
+
+    boolean isIdle() {
+        return waiting == null && unanswered.isEmpty();
+    }
+
+    long finishedRequests() {
+        return finishedRequests;
     }
 
     private boolean mayBegin() {
@@ -304,6 +313,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         boolean wrote = false;
         for (Exchange next = unanswered.peek(); next != null && next.done; next = unanswered.peek()) {
             unanswered.poll();
+            finishedRequests++;
             addUnanswered(next, -next.requestBytes());
             wrote |= send(next);
         }
@@ -320,7 +330,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             waiting = null;
             begin(next);
         }
-        if (whenAnswered != null && waiting == null && unanswered.isEmpty()) {
+        if (whenAnswered != null && isIdle()) {
             var task = whenAnswered;
             whenAnswered = null;
             task.run();

@@ -1,9 +1,6 @@
 package io.barnabas.broker.request;
 
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
@@ -43,10 +40,8 @@ public final class Connection {
     /** Null until an authorizer needs it. */
     private volatile RecentRights recentRights;
 
-    /** By owner; null until there is a task. */
-    private Map<Object, Runnable> whenClosed;
-
-    private volatile boolean closed;
+    private final ConnectionEvent inputEnd = new ConnectionEvent();
+    private final ConnectionEvent close = new ConnectionEvent();
 
     /** Null for the connection's own thread. */
     private volatile BiConsumer<Cost, Runnable> resumption;
@@ -226,35 +221,36 @@ public final class Connection {
      * @param task null for none. An owner that ends before the connection must remove its task so
      */
     public void whenClosed(Object owner, Runnable task) {
-        if (task == null) {
-            if (whenClosed != null) {
-                whenClosed.remove(owner);
-            }
-        } else if (closed) {
-            task.run();
-        } else {
-            if (whenClosed == null) {
-                whenClosed = new LinkedHashMap<>(4);
-            }
-            whenClosed.put(owner, task);
-        }
+        close.await(owner, task);
+    }
+
+    /** Like {@link #whenClosed}, but also if the client has only closed its sending side, and may still read. */
+    public void whenInputEnds(Object owner, Runnable task) {
+        inputEnd.await(owner, task);
     }
 
     public boolean isClosed() {
-        return closed;
+        return close.hasHappened();
+    }
+
+    /** Whether the client sends no more. Usually it has left. */
+    public boolean hasInputEnded() {
+        return inputEnd.hasHappened();
+    }
+
+    /** Called on the connection's thread. */
+    public void inputEnded() {
+        inputEnd.happen(() -> {});
     }
 
     /** The client has disconnected. Called on the connection's thread. */
     public void closed() {
-        closed = true;
-        observer.disconnected(this);
-        if (authorizer instanceof DeferredAccess deferred) {
-            deferred.closed();
-        }
-        if (whenClosed != null) {
-            var tasks = List.copyOf(whenClosed.values());
-            whenClosed = null;
-            tasks.forEach(Runnable::run);
-        }
+        close.happen(() -> {
+            observer.disconnected(this);
+            if (authorizer instanceof DeferredAccess deferred) {
+                deferred.closed();
+            }
+            inputEnded();
+        });
     }
 }

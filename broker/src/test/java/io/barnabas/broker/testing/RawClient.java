@@ -95,6 +95,11 @@ public final class RawClient implements AutoCloseable {
         return ByteBuffer.wrap(frame);
     }
 
+    /** Closes only the sending side. */
+    public void closeOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
     /** Waits until the broker closes the connection; true if it did without sending anything more. */
     public boolean isClosedByBroker() throws IOException {
         try {

@@ -172,7 +172,7 @@ final class FetchCall implements Waiters.Waiter, Runnable {
                     reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::timeOut)));
             // The client may have asked for a wait of days.
             Runnable endWait = this::endWait;
-            context.connection().whenClosed(this, endWait);
+            context.connection().whenInputEnds(this, endWait);
             context.whenMemoryIsNeeded(endWait);
             if (scope.usesSessionOfConsumer()) {
                 scope.session().waits(this);
@@ -302,7 +302,7 @@ final class FetchCall implements Waiters.Waiter, Runnable {
         answered = true;
         if (deadline != null) {
             deadline.cancel();
-            context.connection().whenClosed(this, null);
+            context.connection().whenInputEnds(this, null);
             if (scope.usesSessionOfConsumer()) {
                 scope.session().stopsWaiting(this);
             }

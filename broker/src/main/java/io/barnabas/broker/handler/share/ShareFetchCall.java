@@ -273,7 +273,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
             schedule(wait == Wait.FOR_RECORDS ? maxWaitMs : LOADING_GRACE_MS);
             // The client may have asked for a wait of days.
             endWait = () -> post(this::respondEmpty);
-            context.connection().whenClosed(this, endWait);
+            context.connection().whenInputEnds(this, endWait);
             context.whenMemoryIsNeeded(endWait);
             session.waits(endWait);
         }
@@ -378,7 +378,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         isEnded = true;
         if (deadline != null) {
             deadline.cancel();
-            context.connection().whenClosed(this, null);
+            context.connection().whenInputEnds(this, null);
             session.stopsWaiting(endWait);
         }
         for (var target : targets) {

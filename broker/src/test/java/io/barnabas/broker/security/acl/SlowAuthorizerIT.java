@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -248,7 +249,14 @@ class SlowAuthorizerIT {
             await().atMost(PATIENCE).until(() -> Files.exists(moods.resolve("blocked-" + topic)));
             Files.delete(block);
             socket.setSoTimeout((int) PATIENCE.toMillis());
-            assertEquals(-1, socket.getInputStream().read());
+            var responses = new DataInputStream(socket.getInputStream());
+            if (fetches) {
+                assertEquals(
+                        2,
+                        ByteBuffer.wrap(responses.readNBytes(responses.readInt()))
+                                .getInt());
+            }
+            assertEquals(-1, responses.read());
         }
         await().atMost(PATIENCE).untilAsserted(() -> assertEquals(20, endOffset(topic)));
     }
