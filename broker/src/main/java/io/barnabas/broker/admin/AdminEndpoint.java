@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.audit.AuditActor;
+import io.barnabas.broker.audit.AuditTrail;
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.http.FairThreads;
 import io.barnabas.broker.http.HttpAuthentication;
@@ -104,6 +105,10 @@ public final class AdminEndpoint implements AutoCloseable {
 
     public int port() {
         return port;
+    }
+
+    public AuditTrail audit() {
+        return protection.audit();
     }
 
     public HttpRoutes routes() {

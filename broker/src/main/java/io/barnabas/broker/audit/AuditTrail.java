@@ -127,8 +127,13 @@ public final class AuditTrail implements AutoCloseable {
      */
     public void failedLogin(AuditActor actor, String reason) {
         var outcome = new AuditOutcome(AuditOutcome.AuditResult.REFUSED, null);
-        var login = new AuditedChange("Authenticate", null, null, outcome, () -> Map.of("reason", reason), false);
-        if (isOn() && !tryWrite(failedLogins, AddressGroups.of(actor.address()), actor, login, QueueShare.BULK)) {
+        refusedWithoutLogin(
+                actor, new AuditedChange("Authenticate", null, null, outcome, () -> Map.of("reason", reason), false));
+    }
+
+    /** Writes the line of what anybody can ask for, unless there are too many from the same address. */
+    public void refusedWithoutLogin(AuditActor actor, AuditedChange change) {
+        if (isOn() && !tryWrite(failedLogins, AddressGroups.of(actor.address()), actor, change, QueueShare.BULK)) {
             omitted.increment();
         }
     }

@@ -24,7 +24,10 @@ public final class RouteAudits {
             Map.entry("DELETE /mode/{subject}", "DeleteSchemaMode"),
             Map.entry("DELETE /contexts/{context}", "DeleteSchemaContext"));
 
-    /** The web UI sends Kafka's requests as its user, so the broker that gets them writes the lines. */
+    /**
+     * The web UI sends Kafka's requests as its user, so the broker that gets them writes the lines. The UI adds one for an
+     * action that does not succeed.
+     */
     static final Set<String> AUDITED_BY_BROKERS = Set.of("POST /api/actions/{action...}", "POST /api/login");
 
     /** These change nothing in the cluster. */

@@ -92,6 +92,27 @@ record PageAction(
         return OF_SCHEMAS.containsKey(name);
     }
 
+    /**
+     * Whether an action changes users, ACLs, the configs of brokers, or schemas. The others are listed, so that a new
+     * action counts as administration until it is added here.
+     */
+    static boolean isAdministration(String name, Parameters form) {
+        return switch (name) {
+            case "write-record",
+                    "create-topic",
+                    "grow-topic",
+                    "configure-topic",
+                    "empty-topic",
+                    "delete-topic",
+                    "reset-offsets",
+                    "reset-group",
+                    "delete-offsets",
+                    "delete-group" -> false;
+            case "set-config" -> !form.text("type").equals("topic");
+            default -> true;
+        };
+    }
+
     private static PageAction of(BiFunction<Parameters, Client, String> change, String permissions) {
         return new PageAction(change, PageAction::noPreview, form -> Optional.empty(), permissions);
     }

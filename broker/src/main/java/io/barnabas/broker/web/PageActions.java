@@ -6,10 +6,12 @@ import java.util.StringJoiner;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.auth.PageAccess;
 import io.barnabas.broker.http.auth.VisitorAuthenticator;
 import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.protocol.pacing.LogRateLimit.Rate;
 import org.slf4j.Logger;
@@ -25,7 +27,7 @@ final class PageActions {
     private static final String PREVIEW = "preview/";
 
     /** Passwords, the values of a broker's configs and the content of a record are never logged from the form. */
-    private static final List<String> LOGGED = List.of(
+    static final List<String> LOGGED = List.of(
             "group",
             "topic",
             "partition",
@@ -46,13 +48,15 @@ final class PageActions {
             "host");
 
     private final ActionAttempts attempts = new ActionAttempts();
-    private final RecordReaders actors;
+    private final PageSettings settings;
+    private final PageAccess access;
     /** Anybody can cause these refusals, without authentication. */
     private final LogRateLimit refusals =
             new LogRateLimit(new Rate(10, 60_000), new Rate(100, 1_000), System::nanoTime);
 
-    PageActions(RecordReaders actors) {
-        this.actors = actors;
+    PageActions(PageSettings settings, PageAccess access) {
+        this.settings = settings;
+        this.access = access;
     }
 
     /** Logs and returns the reason if the request is refused here. If it is empty, the visitor's ACLs decide. */
@@ -68,7 +72,7 @@ final class PageActions {
         return refusal;
     }
 
-    private static String nameOf(HttpCall call) {
+    static String nameOf(HttpCall call) {
         return call.uri().getPath().substring(PATH.length());
     }
 
@@ -81,14 +85,24 @@ final class PageActions {
 
     /** Empty if this node lets the caller use actions. */
     Optional<String> whyOff(HttpCall call) {
-        if (actors.include(call)) {
+        if (settings.actors().include(call)) {
             return Optional.empty();
         }
         return Optional.of(
-                actors == RecordReaders.NONE
+                settings.actors() == RecordReaders.NONE
                         ? "Actions are off. To make changes in the web UI, start the node with " + PageSettings.ACTIONS
                                 + "=local."
                         : "Actions are only for users on the node's machine. See " + PageSettings.ACTIONS + ".");
+    }
+
+    /** Empty if those who may use actions may also use those of {@link PageAction#isAdministration}. */
+    Optional<String> whyNoAdministration() {
+        return settings.allowsAnonymousAdministration() || !access.bypassesLogin()
+                ? Optional.empty()
+                : Optional.of(
+                        "This cluster is secured, and this web UI has no login, so it does not change users, ACLs,"
+                                + " broker configs or schemas. To allow that, set admin.page.listener.name to a listener with"
+                                + " SASL, or start the node with " + PageSettings.ANONYMOUS_ADMINISTRATION + "=true.");
     }
 
     /** A browser lets another site send the header only after a preflight, which is never granted. */
@@ -107,6 +121,10 @@ final class PageActions {
         return RecordWriting.needsRegistry(form) || PageAction.isOfSchemas(withoutPreview(nameOf(call)));
     }
 
+    static boolean isPreview(HttpCall call) {
+        return nameOf(call).startsWith(PREVIEW);
+    }
+
     private static String withoutPreview(String name) {
         return name.startsWith(PREVIEW) ? name.substring(PREVIEW.length()) : name;
     }
@@ -117,19 +135,28 @@ final class PageActions {
      * @param visitor the name with which they have logged in
      */
     Object run(HttpCall call, String visitor, Parameters form, Client client) {
-        var name = nameOf(call);
-        var action = PageAction.named(withoutPreview(name), visitor);
-        return name.startsWith(PREVIEW)
-                ? action.explaining(() -> action.preview().apply(form, client))
-                : Answer.of(
-                        "done", attempts.once(call, visitor, form, () -> change(action, call, visitor, form, client)));
+        var action = PageAction.named(withoutPreview(nameOf(call)), visitor);
+        if (isPreview(call)) {
+            refuseAnonymousAdministration(call, form);
+            return action.explaining(() -> action.preview().apply(form, client));
+        }
+        return Answer.of("done", attempts.once(call, visitor, form, () -> change(action, call, visitor, form, client)));
     }
 
-    private static String change(PageAction action, HttpCall call, String visitor, Parameters form, Client client) {
+    private void refuseAnonymousAdministration(HttpCall call, Parameters form) {
+        if (PageAction.isAdministration(withoutPreview(nameOf(call)), form)) {
+            whyNoAdministration().ifPresent(why -> {
+                throw new ApiException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, why);
+            });
+        }
+    }
+
+    private String change(PageAction action, HttpCall call, String visitor, Parameters form, Client client) {
         var outcome = "failed";
         var facts = new StringJoiner(", ");
         LOGGED.forEach(key -> form.filled(key).ifPresent(value -> facts.add(key + "=" + shortened(value))));
         try {
+            refuseAnonymousAdministration(call, form);
             var unconfirmed = action.confirmedField().apply(form).filter(field -> !form.text(field)
                     .equals(form.values().get("confirm")));
             if (unconfirmed.isPresent()) {

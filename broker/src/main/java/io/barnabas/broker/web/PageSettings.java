@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
  * What the page may do beside showing the cluster.
  *
  * @param actors the visitors who may use its actions
+ * @param allowsAnonymousAdministration whether they may administer a secured cluster without a login
  * @param hasBuiltInRegistry whether this node has {@code schema.registry.listeners}
  * @param registryUrl another registry, which then decodes the records
  * @param registryFile a client file with the registry's credentials
@@ -23,16 +24,19 @@ import org.slf4j.LoggerFactory;
  */
 public record PageSettings(
         RecordReaders actors,
+        boolean allowsAnonymousAdministration,
         boolean hasBuiltInRegistry,
         Optional<String> registryUrl,
         Optional<String> registryFile,
         Optional<String> clusterName) {
     static final String ACTIONS = "admin.page.actions";
+    static final String ANONYMOUS_ADMINISTRATION = "admin.page.allow.anonymous.administration";
     private static final Logger LOG = LoggerFactory.getLogger(PageSettings.class);
 
     static PageSettings of(BrokerConfig config) {
         return new PageSettings(
                 RecordReaders.valueOf(config.text(ACTIONS).orElseThrow().toUpperCase(Locale.ROOT)),
+                config.booleanValue(ANONYMOUS_ADMINISTRATION),
                 !config.schemaRegistryListeners().isEmpty(),
                 config.text("schema.registry.url").filter(url -> !url.isBlank()),
                 config.text("schema.registry.config").filter(file -> !file.isBlank()),

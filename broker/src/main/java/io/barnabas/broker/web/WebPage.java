@@ -97,7 +97,7 @@ public final class WebPage {
         this.site = site;
         names = new HostNames(site.hostNames());
         visitors = new VisitorAuthenticator(site.access(), site::connectFor);
-        actions = new PageActions(site.settings().actors());
+        actions = new PageActions(site.settings(), site.access());
         schemas = new VisitorSchemas(site);
     }
 
@@ -128,6 +128,7 @@ public final class WebPage {
                 Answer.of(
                         "actions", off.isEmpty(),
                         "whyNoActions", off.orElse(null),
+                        "whyNoAdministration", actions.whyNoAdministration().orElse(null),
                         "registry", schemas.isPresent(),
                         "clusterName", site.settings().clusterName().orElse(null)));
     }
@@ -267,13 +268,15 @@ public final class WebPage {
     }
 
     /** An action that may wait for the registry runs after its turn, so that no other request waits with it. */
-    HttpReply act(HttpCall call) {
+    HttpReply act(HttpCall call, ActionAudit audit) {
         var afterTurn = new AtomicReference<Supplier<Object>>();
         var reply = inTurn(call, () -> {
             var visitor = visitors.admit(call);
+            audit.noteVisitor(visitor.name());
             boolean isForm = call.headers().getOrDefault("Content-Type", "").startsWith(FORM);
             var form = Parameters.parse(isForm ? call.bodyText() : "", site.nodeId(), false)
                     .with(schemas.of(call, visitor.security()));
+            audit.noteForm(form);
             Supplier<Object> action = () -> {
                 try (var client = site.connectFor(call, visitor.security())) {
                     return actions.run(call, visitor.name(), form, client);
@@ -285,7 +288,7 @@ public final class WebPage {
             afterTurn.set(action);
             return Answer.of();
         });
-        return afterTurn.get() == null ? reply : respond(call, () -> withRegistry(afterTurn.get()));
+        return audit.endedWith(afterTurn.get() == null ? reply : respond(call, () -> withRegistry(afterTurn.get())));
     }
 
     /** Checks the user's permission in a turn, and waits for the registry after it. */

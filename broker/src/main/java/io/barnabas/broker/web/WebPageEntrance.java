@@ -35,7 +35,8 @@ public final class WebPageEntrance {
     public void addTo(AdminEndpoint endpoint) {
         endpoint.refuseOtherSites(call -> names().isForeignToTexts(call));
         var ownName = refusing(call -> page().refusalOfName(call));
-        var mayAct = refusing(call -> page().refusalOfAction(call));
+        var mayAct =
+                refusing(call -> page().refusalOfAction(call).map(new ActionAudit(endpoint.audit(), call)::endedWith));
         var routes = endpoint.routes()
                 .add(route("POST", "/api/login", ownName, call -> page().logIn(call)))
                 .add(route("POST", "/api/logout", ownName, call -> page().logOut(call)))
@@ -44,7 +45,7 @@ public final class WebPageEntrance {
                         PageActions.PATH + "{action...}",
                         mayAct,
                         MAX_FORM_BYTES,
-                        call -> guarded(page().act(call))))
+                        call -> guarded(page().act(call, new ActionAudit(endpoint.audit(), call)))))
                 .add(route("GET", "/api/features", ownName, call -> page().features(call)))
                 .add(route("GET", "/api/subjects", ownName, call -> page().subjects(call)))
                 .add(route("GET", "/api/doctor", ownName, call -> page().doctor(call)))

@@ -3,16 +3,17 @@ import {element} from './elements.js';
 import {act} from './server.js';
 
 const PASSWORD = {type: 'password', autocomplete: 'new-password', required: true};
+const ADMINISTRATION = {isAdministration: true};
 
 export function accessActions() {
-  return actionBar({'Add a user': addUser, 'Add ACLs': addAcls});
+  return actionBar({'Add a user': addUser, 'Add ACLs': addAcls}, ADMINISTRATION);
 }
 
 /** @param {string} user */
 export function userButtons(user) {
   return [
-    rowButton('Remove', `the user ${user}`, () => removeUser(user)),
-    rowButton('Change password', `of ${user}`, () => changePassword(user)),
+    rowButton('Remove', `the user ${user}`, () => removeUser(user), ADMINISTRATION),
+    rowButton('Change password', `of ${user}`, () => changePassword(user), ADMINISTRATION),
   ];
 }
 
@@ -20,7 +21,8 @@ export function userButtons(user) {
 export function aclButton({permission, principal, operation, resource, host}) {
   const line = `${permission} ${principal} ${operation} ${resource} from ${host}`;
   return rowButton('Remove', `the ACL ${line}`, () => openDialog('Remove an ACL', [element('pre', {}, line)], 'Continue',
-    () => previewed('remove-acl', {permission, user: principal, operation, resource, host, confirm: principal}, 'Remove it', 'This ACL will be removed:')));
+    () => previewed('remove-acl', {permission, user: principal, operation, resource, host, confirm: principal}, 'Remove it', 'This ACL will be removed:')),
+  ADMINISTRATION);
 }
 
 function passwordFields() {

@@ -1,3 +1,4 @@
+import {actionBar} from './dialog.js';
 import {badge, element, renew} from './elements.js';
 import {bytes, duration} from './format.js';
 import {moveList} from './moves.js';
@@ -79,7 +80,7 @@ export function broker(id) {
   return {
     title: `Broker ${id}`,
     element: element('div', {}, element('h1', {}, element('a', {href: link(['brokers'])}, 'Brokers'), ` / Broker ${id}`),
-      element('h2', {}, 'Configs'), table.element),
+      element('h2', {}, 'Configs'), actionBar({}, {isAdministration: true}), table.element),
     everyMs: 30_000,
     refresh: () => table.show(),
   };

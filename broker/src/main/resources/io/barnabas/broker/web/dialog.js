@@ -7,7 +7,7 @@ import {act, ask, askPreview, isActing} from './server.js';
 /** @typedef {{topic?: string, partition: number, before: string | null, after: string | null}} OffsetRow */
 /** @typedef {(values: Values) => Promise<string | Confirmation>} Step a string is the result */
 
-/** @type {Promise<{actions: boolean, whyNoActions?: ?string, registry: boolean, clusterName?: ?string}> | null} */
+/** @type {Promise<{actions: boolean, whyNoActions?: ?string, whyNoAdministration?: ?string, registry: boolean, clusterName?: ?string}> | null} */
 let known = null;
 const RETRY_MS = 2_000;
 
@@ -28,14 +28,16 @@ export function features() {
  * The buttons of a view. If actions are off, a sentence in their place says why.
  *
  * @param {Record<string, () => unknown>} buttons by their labels
+ * @param {{isAdministration?: boolean}} [kind] whether the view changes users, ACLs, broker configs or schemas
  */
-export function actionBar(buttons) {
+export function actionBar(buttons, {isAdministration = false} = {}) {
   const bar = element('div.action-bar', {hidden: true},
     Object.entries(buttons).map(([label, click]) => element('button.button', {type: 'button', click}, label)));
-  const reveal = () => features().then(({actions, whyNoActions}) => {
-    bar.hidden = !actions && !whyNoActions;
-    if (whyNoActions) {
-      fill(bar, element('small.hint', {}, whyNoActions));
+  const reveal = () => features().then(({actions, whyNoActions, whyNoAdministration}) => {
+    const whyOff = whyNoActions || (isAdministration && whyNoAdministration);
+    bar.hidden = !whyOff && !(actions && bar.hasChildNodes());
+    if (whyOff) {
+      fill(bar, element('small.hint', {}, whyOff));
     }
     if (known === null && bar.isConnected) {
       setTimeout(reveal, RETRY_MS);
@@ -51,10 +53,15 @@ export function actionBar(buttons) {
  * @param {string} label
  * @param {string} what must tell the row from all others, because a table keeps a cell that looks the same
  * @param {() => unknown} click
+ * @param {{isAdministration?: boolean}} [kind] whether it changes users, ACLs or broker configs
  */
-export function rowButton(label, what, click) {
-  features().then(({actions}) => document.body.classList.toggle('with-actions', actions));
-  return element('button.button.row-action', {type: 'button', 'aria-label': `${label} ${what}`, click}, label);
+export function rowButton(label, what, click, {isAdministration = false} = {}) {
+  features().then(({actions, whyNoAdministration}) => {
+    document.body.classList.toggle('with-actions', actions);
+    document.body.classList.toggle('with-administration', !whyNoAdministration);
+  });
+  return element(isAdministration ? 'button.button.row-action.administration' : 'button.button.row-action',
+    {type: 'button', 'aria-label': `${label} ${what}`, click}, label);
 }
 
 /**

@@ -23,7 +23,7 @@ export function subjectListActions(topic, level) {
       'Set the default compatibility': () => openDialog('Set the default compatibility', levelFields(level(), []), 'Set',
         values => act('set-default-compatibility', values)),
     },
-  });
+  }, {isAdministration: true});
 }
 
 /**
@@ -37,7 +37,7 @@ export function subjectActions(subject, found) {
       levelFields(found()?.compatibility, [['default', 'the default, without any config of its own']]), 'Set',
       ({level}) => act('set-compatibility', {subject, level})),
     'Delete versions': () => remove(subject, found()),
-  });
+  }, {isAdministration: true});
 }
 
 /**

@@ -11,7 +11,7 @@ export function settings(type, name) {
   const table = new Table([
     {title: 'Key', value: config => config.name, show: config => element('code', {}, config.name)},
     {title: 'Value', value: config => config.value ?? '', wide: true, show: config => [
-      !config.readOnly && rowButton('Edit', config.name, () => editConfig(type, name, all, config.name)),
+      !config.readOnly && rowButton('Edit', config.name, () => editConfig(type, name, all, config.name), {isAdministration: type === 'broker'}),
       shown(config),
       config.description && element('div.hint.meaning', {}, config.description),
     ]},

@@ -104,7 +104,8 @@ class AuditedNodeIT {
                 "advertised.listeners", listeners,
                 "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "sasl.enabled.mechanisms", "PLAIN",
-                "listener.name.clients.plain.sasl.jaas.config", PLAIN + "user_admin=" + SECRET + ";",
+                "listener.name.clients.plain.sasl.jaas.config",
+                        PLAIN + "user_admin=" + SECRET + " user_bob=" + SECRET + ";",
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users", "User:admin",
                 "delegation.token.secret.key", SECRET,
@@ -422,6 +423,30 @@ class AuditedNodeIT {
                         .filter(line -> line.get("result").equals("done"))
                         .map(line -> fields(line, "action", "name", "user", "browser"))
                         .toList());
+    }
+
+    @Test
+    void eachActionThatTheWebUiRefusesHasALine() throws Exception {
+        var actions = pages.url() + "/api/actions/";
+        var form = "user=ann&confirm=ann&permission=allow&operation=read&resource=cluster&host=*&password=" + SECRET;
+        for (var action : List.of("add-user", "set-password", "remove-user", "remove-acl")) {
+            assertEquals(403, send("POST", actions + action, "bob:" + SECRET, form));
+            assertEquals(
+                    List.of("WebUiAction " + action + " refused User:bob 127.0.0.1 ADMIN"),
+                    taken("action", "name", "result", "user", "address", "listener"));
+        }
+        assertEquals(403, send("POST", actions + "preview/remove-acl", "bob:" + SECRET, form));
+        assertEquals(400, send("POST", actions + "configure-topic", ADMIN, "topic=x&configs=key%3D" + SECRET));
+        assertEquals(401, send("POST", actions + "delete-topic", null, "topic=x&confirm=x"));
+        var ofOtherSite =
+                HttpRequest.newBuilder(URI.create(actions + "add-user")).POST(HttpRequest.BodyPublishers.noBody());
+        HttpClient.newHttpClient().send(ofOtherSite.build(), HttpResponse.BodyHandlers.discarding());
+        assertEquals(
+                List.of(
+                        "configure-topic User:admin {status=400, topic=x}",
+                        "delete-topic null {status=401}",
+                        "add-user null {status=403}"),
+                taken("name", "user", "values"));
     }
 
     private static List<String> taken(String... names) throws IOException {

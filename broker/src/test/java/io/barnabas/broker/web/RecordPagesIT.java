@@ -56,7 +56,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("slow")
 class RecordPagesIT {
     private static final PageSettings NO_ACTIONS =
-            new PageSettings(RecordReaders.NONE, false, Optional.empty(), Optional.empty(), Optional.empty());
+            new PageSettings(RecordReaders.NONE, false, false, Optional.empty(), Optional.empty(), Optional.empty());
     private static final int PARTITIONS = 4;
     private static final long PLENTY = 1L << 40;
     private static final Limits UNLIMITED = new Limits(PLENTY, PLENTY, 1 << 20);

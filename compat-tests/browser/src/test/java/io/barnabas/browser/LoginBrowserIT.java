@@ -20,6 +20,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Logs in to the page of a secured cluster. */
+@Tag("suite-browser")
 class LoginBrowserIT {
     private static final String PROMPT = "Log in as a Kafka user.";
 
@@ -70,6 +72,33 @@ class LoginBrowserIT {
             browser.awaitText(PROMPT);
             Stream.of("topics", "cluster", "migration", "traffic", "groups", "login", "doctor", "pulse")
                     .forEach(path -> browser.allowFailure("/api/" + path, 401));
+            assertEquals(List.of(), browser.complaints());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @SuppressWarnings("try") // An interrupt while the cluster stops may end the test.
+    void withoutALoginASentenceReplacesTheButtonsOfAdministration() throws Exception {
+        try (var cluster = Cluster.start(home.resolve("cluster"), 1);
+                var browser = Browser.start()) {
+            cluster.restartWith(
+                    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "super.users=User:ANONYMOUS",
+                    "admin.page.actions=local");
+            browser.open(cluster.page(1) + "#/topics");
+            browser.awaitTextIn(".action-bar", "Create a topic");
+
+            browser.open(cluster.page(1) + "#/access");
+            browser.awaitTextIn(".action-bar", "admin.page.allow.anonymous.administration=true");
+            assertFalse(browser.text().contains("Add a user"));
+
+            browser.open(cluster.page(1) + "#/brokers/1?defaults=yes");
+            browser.awaitText("log.retention.ms");
+            browser.awaitTextIn(".action-bar", "admin.page.allow.anonymous.administration=true");
+            var buttons = browser.all(".row-action");
+            assertFalse(buttons.isEmpty());
+            buttons.forEach(button -> assertFalse(button.isDisplayed()));
             assertEquals(List.of(), browser.complaints());
         }
     }

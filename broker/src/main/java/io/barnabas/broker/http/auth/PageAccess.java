@@ -31,6 +31,7 @@ import io.barnabas.protocol.acl.AclBinding;
  * @param hasBuilder whether ACLs see the principal of a builder, which the page cannot know
  * @param hasScram whether a user has a password for a mechanism in the metadata
  * @param believesUnsigned whether anybody can write a token that the listener accepts
+ * @param hasSecuredBroker whether any broker has a listener with TLS or SASL, which this node's configs may not show
  * @param whyClosed empty while the page is open
  */
 public record PageAccess(
@@ -42,6 +43,7 @@ public record PageAccess(
         boolean hasBuilder,
         BiPredicate<String, String> hasScram,
         BooleanSupplier believesUnsigned,
+        BooleanSupplier hasSecuredBroker,
         Supplier<Optional<String>> whyClosed) {
     public static final PageAccess OPEN = new PageAccess(
             false,
@@ -51,6 +53,7 @@ public record PageAccess(
             false,
             false,
             (user, mechanism) -> false,
+            () -> false,
             () -> false,
             Optional::empty);
 
@@ -83,6 +86,7 @@ public record PageAccess(
                         .map(scram -> image.get().scram().credential(user, scram.type()))
                         .isPresent(),
                 () -> listener.isPresent() && believesUnsigned(listener.get(), config, image.get()),
+                () -> hasSecuredBroker(image.get()),
                 () -> listener.isEmpty() || (asksBrokers && hasSecuredBroker(image.get()))
                         ? Optional.of(NO_LOGIN)
                         : Optional.empty());
@@ -108,6 +112,11 @@ public record PageAccess(
         return isKnown ? credentials.toString() : "a name that has no SCRAM password";
     }
 
+    /** Whether visitors reach a secured cluster without a login. */
+    public boolean bypassesLogin() {
+        return mechanisms.isEmpty() && (isSecured || hasSecuredBroker.getAsBoolean());
+    }
+
     boolean isScramUser(String name) {
         return mechanisms.stream().anyMatch(mechanism -> hasScram.test(name, mechanism));
     }
@@ -127,6 +136,7 @@ public record PageAccess(
                 hasBuilder,
                 hasScram,
                 believesUnsigned,
+                hasSecuredBroker,
                 whyClosed);
     }
 
