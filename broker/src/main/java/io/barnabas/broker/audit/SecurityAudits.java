@@ -1,9 +1,11 @@
 package io.barnabas.broker.audit;
 
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 
 import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.metadata.controller.security.ScramDecider;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.acl.AclPermission;
@@ -109,14 +111,23 @@ final class SecurityAudits {
                 "host", host);
     }
 
+    /** Operators set each password again and again. Only the controller knows for sure that this has changed nothing. */
     static void passwords(
             AlterUserScramCredentialsRequest request, AuditedCall<AlterUserScramCredentialsResponse> call) {
-        call.results(AlterUserScramCredentialsResponse::results)
-                .forEach(result -> call.error(result.user(), result.errorCode()));
+        var unchanged = new HashSet<String>();
+        for (var result : call.results(AlterUserScramCredentialsResponse::results)) {
+            call.error(result.user(), result.errorCode());
+            if (ScramDecider.UNCHANGED.equals(result.errorMessage())) {
+                unchanged.add(result.user());
+            }
+        }
         for (var deletion : request.deletions()) {
             call.change(USER, deletion.name(), () -> AuditValues.of("delete", mechanism(deletion.mechanism())));
         }
         for (var upsertion : request.upsertions()) {
+            if (unchanged.contains(upsertion.name())) {
+                continue;
+            }
             call.change(
                     USER,
                     upsertion.name(),

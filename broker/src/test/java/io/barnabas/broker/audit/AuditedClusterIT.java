@@ -5,8 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestCluster;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
+import io.barnabas.protocol.message.AlterUserScramCredentialsResponse;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.barnabas.broker.audit.AuditLines.fields;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A change gets one line in the whole cluster, whichever way it takes to the controller. */
@@ -64,6 +69,54 @@ class AuditedClusterIT {
             commitTransaction(cluster);
             assertEquals(List.of(), lines.take(), "neither internal topics nor the markers of brokers get lines");
         }
+    }
+
+    @Test
+    void aPasswordGetsALineUnlessItIsCertainlyUnchanged(@TempDir Path home) throws Exception {
+        try (var lines = new AuditLines();
+                var cluster = TestCluster.start(home, Map.of("audit.log.enable", "true"))) {
+            int silent =
+                    cluster.addBroker(4, Map.of("audit.log.enable", "false")).port();
+            int first = cluster.node(1).port();
+            setPasswords(first, "salt", "old");
+            assertEquals(List.of("ann", "bob"), changedUsers(lines));
+
+            for (int port :
+                    List.of(first, cluster.node(2).port(), cluster.node(3).port(), silent)) {
+                setPasswords(port, "salt", "old");
+            }
+            assertEquals(List.of(), changedUsers(lines));
+
+            setPasswords(cluster.node(2).port(), "salt", "new");
+            setPasswords(first, "salt", "old");
+            setPasswords(first, "pepper", "old");
+            assertEquals(List.of("ann", "ann", "ann"), changedUsers(lines));
+        }
+    }
+
+    private static List<Object> changedUsers(AuditLines lines) throws IOException {
+        return lines.take().stream().map(line -> line.get("name")).toList();
+    }
+
+    /** Sets Ann's password, and in the same request Bob's, which is always the same. */
+    private static void setPasswords(int port, String salt, String password) throws IOException {
+        var request = new AlterUserScramCredentialsRequest()
+                .upsertions(List.of(upsertion("ann", salt, password), upsertion("bob", "salt", "his")));
+        try (var client = new RawClient(port)) {
+            client.call(request, 0, AlterUserScramCredentialsResponse.class)
+                    .results()
+                    .forEach(result -> assertEquals(0, result.errorCode()));
+        }
+    }
+
+    private static ScramCredentialUpsertion upsertion(String user, String salt, String password) {
+        var scram = ScramAlgorithm.named("SCRAM-SHA-512").orElseThrow();
+        return new ScramCredentialUpsertion()
+                .name(user)
+                .mechanism(scram.type())
+                .iterations(ScramAlgorithm.MIN_ITERATIONS)
+                .salt(salt.getBytes(UTF_8))
+                .saltedPassword(scram.saltedPassword(password, salt.getBytes(UTF_8), ScramAlgorithm.MIN_ITERATIONS));
     }
 
     private static void commitTransaction(TestCluster cluster) {

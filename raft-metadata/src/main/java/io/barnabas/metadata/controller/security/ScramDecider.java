@@ -24,6 +24,9 @@ import io.barnabas.protocol.wire.ApiMessage;
 
 /** Decides one AlterUserScramCredentials request. As in Kafka, it may change only one credential of each user. */
 public final class ScramDecider {
+    /** The message of a success that has changed nothing. Nodes of other releases compare it, so it must stay. */
+    public static final String UNCHANGED = "The user has this credential already.";
+
     private static final Map<Byte, String> MECHANISMS = Map.of((byte) 1, "SCRAM-SHA-256", (byte) 2, "SCRAM-SHA-512");
     private static final int MIN_ITERATIONS = 4_096;
     private static final int MAX_ITERATIONS = 16_384;
@@ -71,8 +74,13 @@ public final class ScramDecider {
             var full = room.addOfCluster(HeapWeight.of(record) - (old == null ? 0 : HeapWeight.of(old)));
             if (full != null) {
                 decider.outcomes.put(upsertion.name(), full);
+                continue;
+            }
+            // Also if it is the same: only a commit proves that no newer controller has stored another.
+            records.add(record);
+            if (record.equals(old)) {
+                decider.outcomes.put(upsertion.name(), new Refusal(ErrorCode.NONE, UNCHANGED));
             } else {
-                records.add(record);
                 note.add("set " + credential(upsertion.name(), upsertion.mechanism()));
             }
         }
