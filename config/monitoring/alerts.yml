@@ -249,6 +249,18 @@ groups:
           description: "It still uses the old ones, but would not start again. Its log says what is wrong."
           runbook: docs/reference/security.md#renewing-certificates
 
+      - alert: AuditLinesLost
+        # finding: audit-lines-lost
+        # The loss may come before the first scrape, which increase() does not count.
+        expr: >
+          increase(barnabas_audit_lost_lines_total[1h]) > 0
+          or (barnabas_audit_lost_lines_total > 0 unless barnabas_audit_lost_lines_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "The audit log of {{ $labels.instance }} has lost lines"
+          description: "Its disk for logs is full, audit.log cannot be written, or nobody reads its standard output."
+          runbook: docs/reference/audit.md#lost-lines
+
       - alert: UploadsAreDamaged
         # finding: store-fails
         expr: sum without (work) (barnabas_tier_problems{work="repair"}) > 0

@@ -426,3 +426,26 @@ tests:
               summary: The schema registry of a cannot read or write _schemas
               description: "Producers with a new schema fail. `barnabas doctor` says what is wrong with the cluster."
               runbook: docs/guides/troubleshooting.md#the-schema-registry-refuses-a-request
+
+  - name: one audit log loses lines, one has lost them before the first scrape, and one loses none
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_audit_lost_lines_total{job="barnabas",instance="a"}', values: "0x70 30x80"}
+      - {series: 'barnabas_audit_lost_lines_total{job="barnabas",instance="b"}', values: "_x70 2x80"}
+      - {series: 'barnabas_audit_lost_lines_total{job="barnabas",instance="c"}', values: "0x150"}
+    alert_rule_test:
+      - {eval_time: 65m, alertname: AuditLinesLost}
+      - eval_time: 80m
+        alertname: AuditLinesLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: barnabas, instance: a}
+            exp_annotations:
+              summary: The audit log of a has lost lines
+              description: "Its disk for logs is full, audit.log cannot be written, or nobody reads its standard output."
+              runbook: docs/reference/audit.md#lost-lines
+          - exp_labels: {severity: warning, job: barnabas, instance: b}
+            exp_annotations:
+              summary: The audit log of b has lost lines
+              description: "Its disk for logs is full, audit.log cannot be written, or nobody reads its standard output."
+              runbook: docs/reference/audit.md#lost-lines
+      - {eval_time: 140m, alertname: AuditLinesLost}

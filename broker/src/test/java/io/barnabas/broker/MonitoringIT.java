@@ -142,8 +142,13 @@ class MonitoringIT {
 
     @BeforeAll
     static void work() throws Exception {
-        var listeners =
-                Map.of("admin.listeners", AdminPages.ANY_PORT, "schema.registry.listeners", "http://127.0.0.1:0");
+        var listeners = Map.of(
+                "admin.listeners",
+                AdminPages.ANY_PORT,
+                "schema.registry.listeners",
+                "http://127.0.0.1:0",
+                "audit.log.enable",
+                "true");
         try (var pages = new AdminPages();
                 var broker = TestBroker.start(logDir, listeners)) {
             try (var producer =

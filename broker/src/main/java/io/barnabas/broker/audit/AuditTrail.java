@@ -79,11 +79,10 @@ public final class AuditTrail implements AutoCloseable {
         if (setting.equals("auto") ? !config.isSecured() : setting.equals("false")) {
             return OFF;
         }
-        var lost = telemetry.counter(
-                "barnabas_audit_lost_lines_total", "Numbered lines that an output of the audit log did not take");
+        var lost = LostAuditLines.reportedTo(telemetry, clock);
         var omitted = telemetry.counter(
                 "barnabas_audit_omitted_events_total", "Events that were too frequent to get a line in the audit log");
-        return new AuditTrail(config.nodeId(), AuditOutput.open(lost), omitted, clock);
+        return new AuditTrail(config.nodeId(), AuditOutput.open(lost::add), omitted, clock);
     }
 
     public boolean isOn() {

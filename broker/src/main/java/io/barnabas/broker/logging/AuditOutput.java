@@ -3,8 +3,8 @@ package io.barnabas.broker.logging;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -40,11 +40,11 @@ public final class AuditOutput implements AutoCloseable {
     private static final byte[] LINE_END = System.lineSeparator().getBytes(UTF_8);
 
     private final List<LineQueue> queues;
-    private final LongAdder lost;
+    private final LongConsumer lost;
     /** It has no name, so nobody can change its level. */
     private final Logger embedded = Logger.getAnonymousLogger();
 
-    public AuditOutput(List<OutputStream> outputs, LongAdder lost) {
+    public AuditOutput(List<OutputStream> outputs, LongConsumer lost) {
         this.lost = lost;
         // The numbers of the lines show what was dropped.
         queues = outputs.stream()
@@ -59,7 +59,7 @@ public final class AuditOutput implements AutoCloseable {
      *
      * @param lost counts a line once for each output that does not get it
      */
-    public static AuditOutput open(LongAdder lost) {
+    public static AuditOutput open(LongConsumer lost) {
         return new AuditOutput(Logging.outputsWith("audit.log"), lost);
     }
 
@@ -79,7 +79,7 @@ public final class AuditOutput implements AutoCloseable {
         }
         for (var queue : queues) {
             if (!queue.addWithin(bytes, share.bytes)) {
-                lost.increment();
+                lost.accept(1);
             }
         }
         return bytes.length;
@@ -111,7 +111,7 @@ public final class AuditOutput implements AutoCloseable {
                     mayEndInsideLine = false;
                 } catch (IOException e) {
                     mayEndInsideLine = true;
-                    lost.add(new String(lines, UTF_8).lines().count());
+                    lost.accept(new String(lines, UTF_8).lines().count());
                 }
             }
         }

@@ -219,9 +219,19 @@ public final class Logging {
             outputs.add(standardOutput);
         }
         if (directory != null) {
-            open(Path.of(directory, fileName)).ifPresent(outputs::add);
+            outputs.add(open(Path.of(directory, fileName)).orElseGet(Logging::unwritableFile));
         }
         return outputs;
+    }
+
+    /** Stands for a file that could not be opened, so that the lines that it lacks count as lost. */
+    private static OutputStream unwritableFile() {
+        return new OutputStream() {
+            @Override
+            public void write(int octet) throws IOException {
+                throw new IOException("The file could not be opened at the start");
+            }
+        };
     }
 
     private static Optional<OutputStream> open(Path file) {

@@ -29,7 +29,7 @@ class AuditDeclarationsTest {
     @Test
     void eachApiIsDeclaredAndTheManualListsTheActions() throws IOException {
         var actions = new TreeSet<>(RouteAudits.CHANGES.values());
-        actions.addAll(List.of("TerminateTransaction", "Authenticate", "Stop"));
+        actions.addAll(List.of("TerminateTransaction", "WebUiAction", "Authenticate", "Stop"));
         Stream.of(ApiKey.values())
                 .filter(api -> ApiAudit.of(api).rule() != null)
                 .forEach(api -> actions.add(api.title()));

@@ -61,7 +61,7 @@ class AuditTrailTest {
     private final AuditLines lines = new AuditLines();
     private final AtomicLong nowMs = new AtomicLong(1_800_000_000_000L);
     private final LongAdder omitted = new LongAdder();
-    private final AuditTrail trail = new AuditTrail(7, AuditOutput.open(new LongAdder()), omitted, nowMs::get);
+    private final AuditTrail trail = new AuditTrail(7, AuditOutput.open(new LongAdder()::add), omitted, nowMs::get);
 
     @AfterEach
     void close() {
@@ -147,7 +147,7 @@ class AuditTrailTest {
             }
         };
         var lost = new LongAdder();
-        var stalled = new AuditTrail(7, new AuditOutput(List.of(written), lost), omitted, nowMs::get);
+        var stalled = new AuditTrail(7, new AuditOutput(List.of(written), lost::add), omitted, nowMs::get);
         while (lost.sum() == 0) {
             stalled.changed(actor("User:mallory"), change("g".repeat(Short.MAX_VALUE), AuditOutcome.DONE, Map.of()));
         }
@@ -302,6 +302,20 @@ class AuditTrailTest {
         connection.closed();
         response.complete(new CreateTopicsResponse());
         assertEquals("left done", fields(lines.takeOne(), "name", "result"));
+    }
+
+    @Test
+    void theDoctorLearnsOfTheLastLoss() {
+        var telemetry = new Telemetry();
+        var lost = LostAuditLines.reportedTo(telemetry, nowMs::get);
+        assertEquals(0, telemetry.health().lostAuditLines());
+
+        lost.add(2);
+        nowMs.addAndGet(60_000);
+        lost.add(1);
+        nowMs.addAndGet(5_000);
+        assertEquals(3, telemetry.health().lostAuditLines());
+        assertEquals(5_000, telemetry.health().lostAuditLineAgeMs());
     }
 
     @Test

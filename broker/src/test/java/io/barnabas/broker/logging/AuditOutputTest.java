@@ -24,7 +24,7 @@ class AuditOutputTest {
     @Test
     void aStalledOutputStopsNobodyAndKeepsRoomForChanges() throws Exception {
         var recovered = new CompletableFuture<Void>();
-        var output = new AuditOutput(List.of(outputThat(() -> recovered.join() == null)), lost);
+        var output = new AuditOutput(List.of(outputThat(() -> recovered.join() == null)), lost::add);
         var failedLogin = "f".repeat(1024 - System.lineSeparator().length());
         int room = QueueShare.BULK.bytes / 1024;
 
@@ -42,7 +42,7 @@ class AuditOutputTest {
     @Test
     void aFullDiskIsCountedAndSpoilsNoLaterLine() throws Exception {
         var hasRoom = new AtomicBoolean();
-        var output = new AuditOutput(List.of(outputThat(hasRoom::get)), lost);
+        var output = new AuditOutput(List.of(outputThat(hasRoom::get)), lost::add);
 
         output.write("first", QueueShare.WHOLE);
         Wait.until(() -> lost.sum() == 1);

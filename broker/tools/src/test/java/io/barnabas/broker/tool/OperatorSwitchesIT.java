@@ -77,6 +77,23 @@ class OperatorSwitchesIT {
     }
 
     @Test
+    void theDoctorNoticesAnAuditLogThatCannotBeOpened() throws Exception {
+        Files.createDirectory(dir.resolve("audit.log"));
+        environment = Map.of("LOG_DIR", dir.toString());
+        var port = FreePorts.take(1).get(0);
+        run("barnabas", "start -daemon --override audit.log.enable=true --port " + port);
+        try {
+            run("barnabas", "topic create orders --server 127.0.0.1:" + port);
+            var found = Distribution.run(
+                    dir, environment, BIN.resolve("barnabas"), "doctor", "--server", "127.0.0.1:" + port);
+            assertEquals(2, found.code(), found::text);
+            assertTrue(found.text().contains("The audit log of node 1 has lost lines."), found::text);
+        } finally {
+            run("barnabas", "stop");
+        }
+    }
+
+    @Test
     void toolsLeaveTheAgentToTheBroker() throws Exception {
         environment = Map.of(
                 "KAFKA_OPTS",

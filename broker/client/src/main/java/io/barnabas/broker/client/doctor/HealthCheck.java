@@ -13,7 +13,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 
-/** Asks each node about its disks, memory, connections, certificates and backups. */
+/** Asks each node about its disks, memory, connections, certificates, backups and audit log. */
 final class HealthCheck implements Check<HealthCheck.HealthFacts> {
     /** @param nodes the brokers and controllers that have reported their health */
     record HealthFacts(
@@ -106,6 +106,7 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
         facts.nodes().forEach((node, health) -> {
             findings.addAll(new MemoryFindings(node, health).all());
             new ConnectionFindings(node, health).finding().ifPresent(findings::add);
+            new AuditFindings(node, health).finding().ifPresent(findings::add);
             health.certificates()
                     .forEach(certificate ->
                             findings.addAll(new CertificateFindings(node, certificate, cluster.nowMs()).all()));

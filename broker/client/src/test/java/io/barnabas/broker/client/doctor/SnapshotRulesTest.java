@@ -150,6 +150,14 @@ class SnapshotRulesTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, ''", "1, 0, audit-lines-lost", "30, 86399999, audit-lines-lost", "30, 86400000, ''"})
+    void lostAuditLinesAreReportedForADay(long lines, long ageMs, String expected) {
+        var health = new NodeReportResponse.NodeHealth().lostAuditLines(lines).lostAuditLineAgeMs(ageMs);
+        assertEquals(
+                expected, kinds(new AuditFindings(1, health).finding().stream().toList()));
+    }
+
     @Test
     void movesThatStandStillOrWereGivenUpAreFound() {
         var check = new MoveCheck();
