@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 
 import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.connection.ClientNetwork;
+import io.barnabas.broker.client.connection.ClusterCheck;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.connection.NodeConnections;
 import io.barnabas.broker.client.connection.WaitDeadline;
@@ -53,6 +54,9 @@ public final class Client implements AutoCloseable {
     public static final int RESPONSE_MARGIN_MS = 10_000;
 
     private static final int METADATA_WITH_RIGHTS = 8;
+    /** A bootstrap address that hangs may use up this part of the time for a response. */
+    private static final int COMPARING_PART = 4;
+
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
 
@@ -184,6 +188,25 @@ public final class Client implements AutoCloseable {
         patience.rewordFailures(wording);
     }
 
+    /** Shares the check of new connections with other clients, and returns this one. Call this before the first request. */
+    public Client useClusterCheck(ClusterCheck check) {
+        network().clusterCheck(check);
+        return this;
+    }
+
+    /** The check of new connections. It is idle if the client has no sockets. */
+    public ClusterCheck clusterCheck() {
+        return channel instanceof SocketClusterChannel sockets
+                ? sockets.network().clusterCheck()
+                : ClusterCheck.ofConnections();
+    }
+
+    /** Lets the first call fail if the bootstrap addresses lead to different clusters, and returns this client. */
+    public Client compareBootstrap() {
+        nodes().compareBootstrap(responseMs() / COMPARING_PART);
+        return this;
+    }
+
     /** Passes each Metadata response to a check, which may throw, before anything in it is used. */
     public void checkMetadata(Consumer<MetadataResponse> check) {
         metadataCheck = check;
@@ -209,6 +232,7 @@ public final class Client implements AutoCloseable {
      */
     public void useControllers() {
         talksToControllers = true;
+        network().useControllers();
     }
 
     /** Passes a sentence to the user when brokers take long to answer. */
@@ -389,6 +413,7 @@ public final class Client implements AutoCloseable {
             try {
                 versions(broker.nodeId());
             } catch (ApiException e) {
+                clusterCheck().throwIfStopped();
                 silent.add(broker.nodeId());
             }
         }

@@ -84,13 +84,14 @@ record SocketClusterChannel(
     }
 
     private Connection node(int nodeId) {
+        network.clusterCheck().throwIfStopped();
         if (nodeId == ANY_NODE) {
             return nodes.any(patience.waiting(network));
         }
         var connection = nodes.to(nodeId, Lane.OTHER);
-        await(connection, connection::isReady);
+        await(connection, connection::isChecked);
         connection.throwRefusal();
-        if (!connection.isReady()) {
+        if (!connection.isChecked()) {
             throw new ApiException(
                     ErrorCode.NETWORK_EXCEPTION,
                     names.apply(nodeId) + " does not answer at " + connection.address() + ", its advertised address: "
@@ -128,14 +129,16 @@ record SocketClusterChannel(
         var connections = logins.stream()
                 .map(login -> network.open(address, network.security().withLogin(login)))
                 .toList();
-        return connections.stream().map(this::awaitLogin).toList();
+        var errors = connections.stream().map(this::awaitLogin).toList();
+        connections.forEach(Connection::throwMismatch);
+        return errors;
     }
 
     private ErrorCode awaitLogin(Connection connection) {
         try (connection) {
-            await(connection, connection::isReady);
+            await(connection, connection::isChecked);
             connection.throwRefusal();
-            return connection.isReady() ? ErrorCode.NONE : ErrorCode.NETWORK_EXCEPTION;
+            return connection.isChecked() ? ErrorCode.NONE : ErrorCode.NETWORK_EXCEPTION;
         } catch (ApiException refusal) {
             return refusal.error();
         }

@@ -18,11 +18,13 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.SchemaTopicImage;
+import io.barnabas.protocol.BrokerIntroduction;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
+import io.barnabas.protocol.message.ApiVersionsResponse.SupportedFeatureKey;
 
 /**
  * API 18 · ApiVersions · v0–5. The response is made from the list of handlers. Requests of unknown, newer versions get
@@ -36,6 +38,8 @@ import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
  * gets INVALID_REQUEST. If they are not those of this broker, it gets REBOOTSTRAP_REQUIRED and starts again with its
  * bootstrap servers (KIP-1242). Kafka's controllers do not check the ids, so ours check only those that other nodes send
  * </ul>
+ *
+ * <p>Our commands also get a {@link BrokerIntroduction}.
  */
 public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, ApiVersionsResponder {
     private static final Pattern SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
@@ -94,7 +98,7 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
 
     @Override
     public CompletionStage<ApiVersionsResponse> handle(RequestContext context, ApiVersionsRequest request) {
-        var response = greet(context, request);
+        var response = respond(context, request, cluster.clusterId());
         if (response.errorCode() == ErrorCode.NONE.code()) {
             welcome(context, request);
         }
@@ -115,6 +119,11 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
 
     @Override
     public ApiVersionsResponse greet(RequestContext context, ApiVersionsRequest request) {
+        return respond(context, request, "");
+    }
+
+    /** @param clusterId empty for a client that has yet to log in */
+    private ApiVersionsResponse respond(RequestContext context, ApiVersionsRequest request, String clusterId) {
         if (context.apiVersion() >= 3) {
             boolean namesOnlyOne = request.clusterId() == null != (request.nodeId() == NO_NODE);
             if (namesOnlyOne
@@ -146,7 +155,21 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Ap
             // Only our nodes and commands see our feature, so that Kafka's tools print what they print for Kafka.
             features.describe(response, context.apiVersion() < 4, isOurs);
         }
+        if (checksClients
+                && request.clientSoftwareName().equals(BrokerIntroduction.SOFTWARE_NAME)
+                && request.clientSoftwareVersion().equals(BrokerIntroduction.SOFTWARE_VERSION)) {
+            response.supportedFeatures().add(introduction(clusterId));
+        }
         return response;
+    }
+
+    private SupportedFeatureKey introduction(String clusterId) {
+        var self = cluster.image().cluster().broker(cluster.brokerId());
+        var incarnation = self == null ? "" : self.incarnationId().toString();
+        return new SupportedFeatureKey()
+                .name(new BrokerIntroduction(cluster.brokerId(), incarnation, clusterId).featureName())
+                .minVersion((short) 1)
+                .maxVersion((short) 1);
     }
 
     /**

@@ -25,7 +25,7 @@ public record AddressProbe(Client client, int answerMs) {
     public record ProbeFailure(String phrase, boolean hangs) {}
 
     /** Has an entry for each broker at whose address this cluster does not answer. */
-    public SortedMap<Integer, ProbeFailure> failures(String clusterId, Map<Integer, HostPort> addresses) {
+    public SortedMap<Integer, ProbeFailure> failures(Map<Integer, HostPort> addresses) {
         var connections = new TreeMap<Integer, Connection>();
         var questions = new TreeMap<Integer, InFlightRequest<MetadataResponse>>();
         addresses.forEach((id, address) -> {
@@ -47,9 +47,6 @@ public record AddressProbe(Client client, int answerMs) {
                 var reason = Objects.requireNonNullElse(
                         connection.failure(), question.failure().getMessage());
                 failures.put(id, new ProbeFailure(reason.replaceFirst("\\.$", ""), connection.hasHung()));
-            } else if (!Objects.equals(clusterId, question.response().clusterId())) {
-                var other = question.response().clusterId();
-                failures.put(id, new ProbeFailure("a broker of the cluster " + other + " answers there", false));
             }
         });
         return failures;

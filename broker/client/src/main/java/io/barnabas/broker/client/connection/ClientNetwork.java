@@ -21,6 +21,9 @@ public final class ClientNetwork implements AutoCloseable {
     /** The addresses whose next connection asks whether it must log in. */
     private final Set<HostPort> mayNeedLogin = new HashSet<>();
 
+    private ClusterCheck cluster = ClusterCheck.ofConnections();
+    private boolean reachesControllers;
+
     /** @param setupMs how long a node may be silent during the handshake */
     public ClientNetwork(LinkSelector links, ClientClock clock, String clientId, int setupMs, ClientSecurity security) {
         this.links = links;
@@ -36,8 +39,17 @@ public final class ClientNetwork implements AutoCloseable {
     }
 
     public Connection open(HostPort address, ClientSecurity own) {
+        return open(address, own, new ConnectionCheck(this, cluster, address));
+    }
+
+    /** A connection that only makes the handshake, and takes no requests. */
+    Connection openUnchecked(HostPort address) {
+        return open(address, security, null);
+    }
+
+    private Connection open(HostPort address, ClientSecurity own, ConnectionCheck check) {
         forgetClosed();
-        var connection = new Connection(links, clock, address, clientId, setupMs, own);
+        var connection = new Connection(links, clock, address, clientId, setupMs, own, check);
         if (mayNeedLogin.remove(address)) {
             connection.askForLogin();
         }
@@ -52,7 +64,8 @@ public final class ClientNetwork implements AutoCloseable {
             throw new IllegalStateException("The thread of the client was interrupted");
         }
         links.select(Math.min(maxWaitMs, TICK_MS));
-        connections.forEach(Connection::advance);
+        // The check of a connection may open another.
+        List.copyOf(connections).forEach(Connection::advance);
         forgetClosed();
     }
 
@@ -63,6 +76,24 @@ public final class ClientNetwork implements AutoCloseable {
             }
         }
         connections.removeIf(connection -> !connection.isOpen());
+    }
+
+    public ClusterCheck clusterCheck() {
+        return cluster;
+    }
+
+    /** Sets the check for the connections that are opened from now on. */
+    public void clusterCheck(ClusterCheck check) {
+        cluster = check;
+    }
+
+    /** Lets the check also ask controllers for their cluster. They tell it only to those who may alter it. */
+    public void useControllers() {
+        reachesControllers = true;
+    }
+
+    boolean reachesControllers() {
+        return reachesControllers;
     }
 
     public ClientSecurity security() {

@@ -12,6 +12,7 @@ import java.util.Queue;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.BrokerIntroduction;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
@@ -25,9 +26,9 @@ import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
 
 /**
- * A connection to one node. After the {@link ConnectionHandshake} it sends its requests one at a time, unless they may
- * overlap, each in the highest version that both sides know, and pauses for as long as a response says. It never waits
- * for the node: {@link #advance} does what is possible at the moment.
+ * A connection to one node. After the {@link ConnectionHandshake} and the {@link ConnectionCheck} it sends its requests
+ * one at a time, unless they may overlap, each in the highest version that both sides know, and pauses for as long as a
+ * response says. It never waits for the node: {@link #advance} does what is possible at the moment.
  */
 public final class Connection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -43,6 +44,9 @@ public final class Connection implements AutoCloseable {
     private final int setupMs;
     private final ClientSecurity security;
     private final ConnectionHandshake handshake;
+    /** Null if the connection is only meant for the handshake. */
+    private final ConnectionCheck check;
+
     private final Deque<InFlightRequest<?>> exchanges = new ArrayDeque<>();
     private final Queue<Sent> underWay = new ArrayDeque<>();
     private final Queue<ByteBuffer> unwritten = new ArrayDeque<>();
@@ -56,6 +60,8 @@ public final class Connection implements AutoCloseable {
     private boolean wasConnected;
     private boolean wasTooSlow;
     private boolean wasReady;
+    private boolean wasChecked;
+    private boolean endsAfterCheck;
     private boolean wasAnswered;
     private boolean mayNeedLogin;
     private WaitDeadline throttle = WaitDeadline.now();
@@ -75,12 +81,14 @@ public final class Connection implements AutoCloseable {
             HostPort address,
             String clientId,
             int setupMs,
-            ClientSecurity security) {
+            ClientSecurity security,
+            ConnectionCheck check) {
         this.clock = clock;
         this.address = address;
         this.clientId = clientId;
         this.setupMs = setupMs;
         this.security = security;
+        this.check = check;
         handshake = new ConnectionHandshake(
                 greeting(),
                 GREETING_VERSION,
@@ -96,7 +104,9 @@ public final class Connection implements AutoCloseable {
     }
 
     public static ApiVersionsRequest greeting() {
-        return new ApiVersionsRequest().clientSoftwareName("barnabas-tool").clientSoftwareVersion("1");
+        return new ApiVersionsRequest()
+                .clientSoftwareName(BrokerIntroduction.SOFTWARE_NAME)
+                .clientSoftwareVersion(BrokerIntroduction.SOFTWARE_VERSION);
     }
 
     public HostPort address() {
@@ -110,6 +120,24 @@ public final class Connection implements AutoCloseable {
     /** Whether the connection is open, and its handshake is done. */
     public boolean isReady() {
         return isOpen() && wasReady;
+    }
+
+    /** Whether the connection is open, and may send requests because it has not reached another cluster. */
+    public boolean isChecked() {
+        return isOpen() && wasChecked;
+    }
+
+    /** Lets the connection close itself once it knows whom it has reached. Returns it. */
+    Connection onlyForCheck() {
+        endsAfterCheck = true;
+        return this;
+    }
+
+    /** Throws if the connection has reached another cluster. */
+    public void throwMismatch() {
+        if (check.mismatch().isPresent()) {
+            throwRefusal();
+        }
     }
 
     /** Why the connection is closed, as a part of a sentence. */
@@ -155,6 +183,9 @@ public final class Connection implements AutoCloseable {
     }
 
     public <R extends ApiMessage> InFlightRequest<R> send(InFlightRequest<R> exchange) {
+        if (failsAfterStop(exchange)) {
+            return exchange;
+        }
         exchanges.add(exchange);
         if (isOpen()) {
             advance();
@@ -178,6 +209,10 @@ public final class Connection implements AutoCloseable {
             for (boolean more = moved; more && !underWay.isEmpty(); ) {
                 more = read();
             }
+            advanceCheck();
+            if (!isOpen()) {
+                return;
+            }
             do {
                 beginNext();
                 moved |= write();
@@ -200,6 +235,26 @@ public final class Connection implements AutoCloseable {
         }
     }
 
+    private void advanceCheck() {
+        if (check == null || !wasReady || wasChecked || !check.advance()) {
+            return;
+        }
+        check.mismatch().ifPresent(mismatch -> {
+            refusal = mismatch.error();
+            close(mismatch.phrase());
+        });
+        wasChecked = true;
+        if (endsAfterCheck) {
+            close();
+        }
+    }
+
+    private boolean failsAfterStop(InFlightRequest<?> exchange) {
+        var stop = check.stop();
+        stop.ifPresent(exchange::fail);
+        return stop.isPresent();
+    }
+
     private void beginNext() {
         if (underWay.isEmpty() && maySend() && handshake.isLoginDue(clock.nanoTime())) {
             step = handshake.login();
@@ -209,6 +264,9 @@ public final class Connection implements AutoCloseable {
         }
         while (maySend()) {
             var next = exchanges.remove();
+            if (!check.asks(next) && failsAfterStop(next)) {
+                continue;
+            }
             try {
                 short version = FetchTopicNames.versionFor(next.request(), versionOf(api(next.request())));
                 int silenceMs = next.responseMs() == InFlightRequest.NO_RESPONSE ? setupMs : next.responseMs();
@@ -221,7 +279,11 @@ public final class Connection implements AutoCloseable {
     }
 
     private boolean maySend() {
-        return step == null && !exchanges.isEmpty() && (underWay.isEmpty() || mayOverlap()) && throttle.hasPassed();
+        return step == null
+                && !exchanges.isEmpty()
+                && (wasChecked || check.asks(exchanges.element()))
+                && (underWay.isEmpty() || mayOverlap())
+                && throttle.hasPassed();
     }
 
     /** A new login needs the connection for itself. */
@@ -328,6 +390,9 @@ public final class Connection implements AutoCloseable {
     private void deliver(Sent sent, ByteBuffer frame) throws IOException {
         if (step != null) {
             step = handshake.after(step.read(frame, correlationId), sent.nanos());
+            if (step == null && !wasReady && check != null) {
+                check.begin(handshake, setupMs).ifPresent(exchanges::addFirst);
+            }
             wasReady |= step == null;
             return;
         }
@@ -381,6 +446,9 @@ public final class Connection implements AutoCloseable {
         if (isOpen()) {
             failure = reason;
             link.close();
+            if (check != null) {
+                check.close();
+            }
             unwritten.clear();
             response = null;
             failExchanges();

@@ -31,10 +31,22 @@ public final class NodeConnections {
     private final Map<Integer, Connection> forOther = new HashMap<>();
     private Connection any;
     private int turn;
+    /** How long to wait for the other bootstrap addresses; 0 if they are not to be compared, or have been. */
+    private int compareMs;
 
     public NodeConnections(ClientNetwork network, List<HostPort> bootstrap) {
         this.network = network;
         this.bootstrap = bootstrap;
+    }
+
+    /**
+     * Lets the first contact also check the other bootstrap addresses. Otherwise chance would choose between two
+     * clusters in the list.
+     *
+     * @param mostMs limits the wait for an address that hangs
+     */
+    public void compareBootstrap(int mostMs) {
+        compareMs = bootstrap.size() > 1 ? Math.min(HEAD_START_MS, mostMs) : 0;
     }
 
     /** Sets an address that is used instead of the advertised one. */
@@ -89,6 +101,9 @@ public final class NodeConnections {
             }
             any = network.open(candidates.get(Math.floorMod(turn++, candidates.size())));
         }
+        if (compareMs > 0) {
+            checkOtherBootstrap();
+        }
         return any;
     }
 
@@ -106,6 +121,7 @@ public final class NodeConnections {
         }
         var headStart = network.clock().deadlineIn(HEAD_START_MS);
         while (tried.stream().noneMatch(Connection::isReady)) {
+            network.clusterCheck().throwIfStopped();
             var pending = tried.stream().filter(Connection::isOpen).findFirst();
             if (!untried.isEmpty() && (pending.isEmpty() || headStart.hasPassed())) {
                 tried.add(network.open(untried.remove()));
@@ -119,7 +135,33 @@ public final class NodeConnections {
         any = tried.stream().filter(Connection::isReady).findFirst().orElseThrow();
         tried.remove(any);
         tried.forEach(Connection::close);
+        if (compareMs > 0) {
+            awaitOtherBootstrap(waiting);
+        }
         return any;
+    }
+
+    private void awaitOtherBootstrap(Predicate<Connection> waiting) {
+        while (!any.isChecked()) {
+            if (!any.isOpen() || !waiting.test(any)) {
+                return;
+            }
+        }
+        var end = network.clock().deadlineIn(compareMs);
+        var others = checkOtherBootstrap();
+        while (others.stream().anyMatch(Connection::isOpen) && !end.hasPassed()) {
+            network.poll(ClientNetwork.TICK_MS);
+        }
+        others.forEach(Connection::close);
+        others.forEach(Connection::throwMismatch);
+    }
+
+    private List<Connection> checkOtherBootstrap() {
+        compareMs = 0;
+        return bootstrap.stream()
+                .filter(address -> !address.equals(any.address()))
+                .map(address -> network.open(address).onlyForCheck())
+                .toList();
     }
 
     private static ApiException noneAnswers(List<Connection> tried) {

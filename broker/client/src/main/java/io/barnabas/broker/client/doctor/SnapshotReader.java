@@ -61,7 +61,7 @@ final class SnapshotReader {
         described
                 .brokers()
                 .forEach(broker -> addresses.put(broker.brokerId(), new HostPort(broker.host(), broker.port())));
-        var answering = probe(described.clusterId(), addresses);
+        var answering = probe(addresses);
         var controllers = quorumReader.read(answering, failures.keySet());
         var topics = client.metadata(null).topics();
         var logDirs = attempt("log directories", () -> logDirs(answering));
@@ -96,8 +96,8 @@ final class SnapshotReader {
     }
 
     /** Returns the brokers that answer at their advertised addresses. */
-    private Set<Integer> probe(String clusterId, Map<Integer, HostPort> addresses) {
-        new AddressProbe(patient, PROBE_MS).failures(clusterId, addresses).forEach((id, failure) -> {
+    private Set<Integer> probe(Map<Integer, HostPort> addresses) {
+        new AddressProbe(patient, PROBE_MS).failures(addresses).forEach((id, failure) -> {
             failures.put(id, failure.phrase());
             if (failure.hangs()) {
                 hanging.add(id);

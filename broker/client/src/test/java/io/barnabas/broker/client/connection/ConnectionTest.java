@@ -30,6 +30,7 @@ import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
+import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireWriter;
 import org.junit.jupiter.api.Test;
@@ -168,6 +169,58 @@ class ConnectionTest {
                         assertTrue(message.contains("\"barnabas cluster upgrade\" names"), message);
                     }
                 });
+    }
+
+    /** Apache Kafka and earlier releases do not introduce themselves. */
+    @Test
+    void aBrokerIsAskedForItsClusterBeforeAnyOtherRequest() throws Exception {
+        var check = ClusterCheck.ofConnections();
+        Consumer<Client> delete = client -> client.useClusterCheck(check).ask(1, new DeleteGroupsRequest());
+        talk(ofCluster("first", 2), delete);
+        talk(ofCluster("first", 7), delete);
+        talk(ofCluster(null, 2), delete);
+        talk(ofCluster("too old to tell", 1), delete);
+
+        requests.clear();
+        talk(ofCluster("second\u001b[2J", 2), client -> {
+            var message = assertThrows(ApiException.class, () -> delete.accept(client))
+                    .getMessage();
+            assertTrue(message.contains("leads to the cluster second\\u001b[2J, but "), message);
+            assertTrue(message.contains("to the cluster first."), message);
+        });
+        assertEquals(
+                List.of(ApiKey.API_VERSIONS.id(), ApiKey.METADATA.id()),
+                requests.stream().map(Request::api).toList());
+    }
+
+    @Test
+    void afterAnotherClusterAStoppingClientSendsNothingToItsOwn() throws Exception {
+        var check = ClusterCheck.stopping();
+        Consumer<Client> delete = client -> client.useClusterCheck(check).ask(1, new DeleteGroupsRequest());
+        talk(ofCluster("first", 2), client -> {
+            delete.accept(client);
+            check.compare(new HostPort("elsewhere", 9092), "second");
+            requests.clear();
+            assertThrows(ApiException.class, () -> delete.accept(client));
+            assertThrows(ApiException.class, () -> client.askEach(List.of(1), id -> new DeleteGroupsRequest()));
+        });
+        assertEquals(List.of(), requests);
+    }
+
+    private static Function<Request, byte[]> ofCluster(String clusterId, int metadataVersion) {
+        var versions = versions();
+        versions.apiKeys()
+                .add(new ApiVersionsResponse.ApiVersion()
+                        .apiKey(ApiKey.METADATA.id())
+                        .maxVersion((short) metadataVersion));
+        Map<Short, ApiMessage> responses = Map.of(
+                ApiKey.API_VERSIONS.id(),
+                versions,
+                ApiKey.METADATA.id(),
+                new MetadataResponse().clusterId(clusterId),
+                ApiKey.DELETE_GROUPS.id(),
+                new DeleteGroupsResponse());
+        return request -> frame(request.correlationId(), responses.get(request.api()), request.version());
     }
 
     private static ApiVersionsResponse versions() {

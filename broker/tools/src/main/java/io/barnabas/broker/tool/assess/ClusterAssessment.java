@@ -71,6 +71,9 @@ public final class ClusterAssessment {
         try {
             survey.run();
         } catch (ApiException e) {
+            if (e.error() == ErrorCode.INCONSISTENT_CLUSTER_ID) {
+                throw e;
+            }
             report.add(section, "Cannot read " + subject + ". " + e.getMessage());
         }
         if (source.clock().isInterrupted()) {

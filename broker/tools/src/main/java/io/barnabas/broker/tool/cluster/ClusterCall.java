@@ -135,15 +135,16 @@ public final class ClusterCall {
     ClusterState state() {
         var local = target().local();
         var security = connection.get().security();
+        var check = connection.get().check();
         if (local.isEmpty()) {
-            return new ClusterQuestions(platform, Map.of(), security, id -> null, invocation.err()::println)
+            return new ClusterQuestions(platform, Map.of(), security, check, id -> null, invocation.err()::println)
                     .ask(target().bootstrap());
         }
         var nodes = new NodeProcesses(local.get(), invocation);
         nodes.needOneRunning();
         var addresses = local.get().addresses(target().file().protocol());
         try {
-            return new ClusterQuestions(platform, addresses, security, nodes::age, invocation.err()::println)
+            return new ClusterQuestions(platform, addresses, security, check, nodes::age, invocation.err()::println)
                     .ask(List.copyOf(addresses.values()));
         } catch (ApiException e) {
             throw e.error() == ErrorCode.BROKER_NOT_AVAILABLE ? withElectorate(e, local.get(), nodes) : e;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.connection.ClusterCheck;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
@@ -44,6 +45,7 @@ public final class ClusterJoin {
             var bootstrap = target.bootstrap();
             try (var security = file.security(notices);
                     var client = new Client(bootstrap, "barnabas", Client.Limits.patient(0, RETRY_MS), security)) {
+                client.useClusterCheck(ClusterCheck.stopping()).compareBootstrap();
                 client.onLongWait(notices);
                 client.metadata(List.of(), false);
                 var membership = new ClusterMembership(client);

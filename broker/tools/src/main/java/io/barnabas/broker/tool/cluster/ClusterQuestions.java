@@ -19,6 +19,7 @@ import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.client.SeparateController;
+import io.barnabas.broker.client.connection.ClusterCheck;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.doctor.LockedOutVoters;
 import io.barnabas.broker.client.doctor.MovingPartitions;
@@ -47,6 +48,7 @@ final class ClusterQuestions {
 
     private final ClientPlatform platform;
     private final ClientSecurity security;
+    private final ClusterCheck check;
     private final IntFunction<Duration> ages;
     private final Consumer<String> notices;
 
@@ -58,10 +60,12 @@ final class ClusterQuestions {
             ClientPlatform platform,
             Map<Integer, HostPort> addresses,
             ClientSecurity security,
+            ClusterCheck check,
             IntFunction<Duration> ages,
             Consumer<String> notices) {
         this.platform = platform;
         this.security = security;
+        this.check = check;
         this.addresses = new TreeMap<>(addresses);
         this.ages = ages;
         this.notices = notices;
@@ -76,7 +80,9 @@ final class ClusterQuestions {
     ClusterState ask(List<HostPort> bootstrap) {
         var address = firstToAnswer(bootstrap);
         try (var broker = client(address)) {
-            return ask(broker, address);
+            var state = ask(broker, address);
+            check.throwIfStopped();
+            return state;
         }
     }
 
@@ -84,9 +90,11 @@ final class ClusterQuestions {
     private HostPort firstToAnswer(List<HostPort> bootstrap) {
         var first = new CompletableFuture<HostPort>();
         var failures = new ConcurrentLinkedQueue<ApiException>();
+        // Another cluster may use the port of a local node that is stopped.
+        var ofBootstrap = addresses.isEmpty() ? check : check.withoutStop();
         var attempts = bootstrap.stream()
                 .map(address -> platform.meanwhile(() -> {
-                    try (var broker = client(address)) {
+                    try (var broker = client(address).useClusterCheck(ofBootstrap)) {
                         broker.metadata(List.of(), false);
                         return first.complete(address);
                     } catch (ApiException e) {
@@ -97,7 +105,8 @@ final class ClusterQuestions {
         CompletableFuture.anyOf(first, CompletableFuture.allOf(attempts)).join();
         if (!first.isDone()) {
             throw failures.stream()
-                    .filter(failure -> failure.error() == ErrorCode.SASL_AUTHENTICATION_FAILED)
+                    .filter(failure -> failure.error() == ErrorCode.SASL_AUTHENTICATION_FAILED
+                            || failure.error() == ErrorCode.INCONSISTENT_CLUSTER_ID)
                     .findFirst()
                     .orElseGet(() -> new ApiException(
                             ErrorCode.BROKER_NOT_AVAILABLE,
@@ -115,7 +124,7 @@ final class ClusterQuestions {
     }
 
     private Client client(HostPort address, int answerMs) {
-        var client = client(platform, address, answerMs, security);
+        var client = client(platform, address, answerMs, security).useClusterCheck(check);
         client.onLongWait(notices);
         return client;
     }
@@ -325,7 +334,8 @@ final class ClusterQuestions {
         var replicas = topics.stream().flatMap(topic -> topic.partitions().stream()
                 .filter(partition -> partition.replicaNodes().contains(id))
                 .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex())));
-        try (var broker = client(address)) {
+        // A fenced node may have left its address to another cluster. It is then simply down.
+        try (var broker = client(address).useClusterCheck(isUnfenced ? check : check.withoutStop())) {
             ends.put(id, broker.partitions().replicaEnds(replicas.toList()));
             status = isUnfenced ? ClusterState.Status.UP : ClusterState.Status.FENCED;
             var dirs = broker.cluster().logDirs();

@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.text.TerminalEscapes;
-import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.security.ClientFile;
 
 /**
@@ -38,15 +36,5 @@ public record TargetCluster(
         return isDue
                 ? Optional.of(TerminalEscapes.name("Cluster: " + servers() + " (" + origin + ")"))
                 : Optional.empty();
-    }
-
-    /** Refuses if the ports of the local cluster lead to another, as they may while its nodes are stopped. */
-    public void checkIdentity(Client client) {
-        var own = local.flatMap(LocalCluster::clusterId);
-        if (own.isPresent()
-                && !own.get().equals(client.metadata(List.of(), false).clusterId())) {
-            throw new CommandRefusedException("A node of another cluster answers at a port of the cluster in "
-                    + local.orElseThrow().home() + ". Stop it, or give this cluster other ports.");
-        }
     }
 }

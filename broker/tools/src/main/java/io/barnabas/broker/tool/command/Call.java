@@ -12,6 +12,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.connection.ClusterCheck;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Table;
@@ -51,6 +52,7 @@ final class Call implements AutoCloseable {
     private final Streams streams;
     private final ClientPlatform platform;
     private final Set<String> explained = new HashSet<>();
+    private final ClusterCheck clusterCheck = ClusterCheck.stopping();
     private ClusterConnection connection;
     private Topics topics;
     private Interruption interruption;
@@ -202,10 +204,15 @@ final class Call implements AutoCloseable {
         if (connection == null) {
             var choice = new ClusterChoice(typedCluster(), shell);
             connection = command.syntax() == OptionSyntax.CLIENT
-                    ? ClusterConnection.of(choice, command.changesCluster(), streams, platform)
-                    : ClusterConnection.ofClusterCommand(choice, command.changesCluster(), streams, platform);
+                    ? ClusterConnection.of(choice, command.changesCluster(), streams, platform, clusterCheck)
+                    : ClusterConnection.ofClusterCommand(
+                            choice, command.changesCluster(), streams, platform, clusterCheck);
         }
         return connection;
+    }
+
+    ClusterCheck clusterCheck() {
+        return clusterCheck;
     }
 
     TargetCluster target() {

@@ -135,7 +135,16 @@ public final class Commands {
     private static int act(Command command, Call call) throws IOException {
         try {
             command.action().run(call);
-            return call.exitCode();
+            var stop = call.clusterCheck().stop();
+            if (stop.isEmpty()) {
+                return call.exitCode();
+            }
+            // The command has outlasted the refusal. Its changes came before that, but what it has read is incomplete.
+            if (command.changesCluster()) {
+                call.streams().err().println("Warning: " + stop.get().getMessage());
+                return call.exitCode();
+            }
+            return fail(command, stop.get().getMessage(), call.streams());
         } catch (ApiException e) {
             int code = fail(command, e.getMessage(), call.streams());
             call.explain(e.error());

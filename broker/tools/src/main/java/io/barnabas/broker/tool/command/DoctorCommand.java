@@ -44,6 +44,7 @@ final class DoctorCommand {
         var accepted = call.values("accept").stream().map(FindingPattern::parse).toList();
         var bundle = call.value("bundle").map(name -> new BundleFile(Path.of(name)));
         var localNodes = call.target().local().map(LocalCluster::nodes).orElse(List.of());
+        call.clusterCheck().neverStop();
         var report = new Doctor(call.client(), Set.copyOf(localNodes)).examine();
         var clusterOptions = clusterOptions(call);
         if (call.wantsJson()) {

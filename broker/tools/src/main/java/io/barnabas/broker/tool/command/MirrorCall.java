@@ -63,6 +63,8 @@ final class MirrorCall implements AutoCloseable {
 
     private MirrorCall(Call call) {
         this.call = call;
+        // A step that fails must still be able to lift its write block, and a watch outlasts a wrong address.
+        call.clusterCheck().neverStop();
         clock = call.platform().clock(this::shouldEnd);
         interruption = call.endInOrder(CUT_SHORT);
         output = new MirrorOutput(call.streams(), call.wantsJson());
@@ -249,6 +251,9 @@ final class MirrorCall implements AutoCloseable {
         }
         var clientId = sourceFile().get("client.id").orElse("barnabas");
         var client = call.platform().connect(bootstrap, clientId, Client.Limits.patient(0, RETRY_MS), sourceSecurity);
+        if (migration == null || call.has(FROM)) {
+            client.compareBootstrap();
+        }
         client.onLongWait(notice -> call.streams().err().println(ofSource(notice)));
         sources.add(client);
         sourceSecurity

@@ -105,6 +105,7 @@ public final class MirrorClusters {
         // A command may run for weeks, so each look at the metadata checks that it is still that cluster.
         source.checkMetadata(response -> {
             if (!expectedId.equals(response.clusterId())) {
+                source.clusterCheck().forget();
                 throw new ApiException(
                         ErrorCode.INCONSISTENT_CLUSTER_ID,
                         servers + " leads to the cluster " + response.clusterId() + ", but the source of the mirror is "

@@ -114,24 +114,22 @@ final class ClientSettings {
         int requestMs = count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
         int limitMs = count("default.api.timeout.ms", Math.max(API_TIMEOUT_MS, requestMs));
         int responseMs = has("request.timeout.ms") ? requestMs : limitMs;
-        return call.platform()
-                .connect(
-                        bootstrap,
-                        get("client.id").orElse(clientId),
-                        new Client.Limits(limitMs, limitMs, responseMs, limitMs),
-                        security(call));
+        return call.open(
+                bootstrap,
+                get("client.id").orElse(clientId),
+                new Client.Limits(limitMs, limitMs, responseMs, limitMs),
+                security(call));
     }
 
     /** Creates the client of a console script, whose writer or reader has time limits of its own. */
     Client consoleClient(ScriptCall call, String clientId, int responseMs) {
         call.require("bootstrap-server");
         try {
-            var client = call.platform()
-                    .connect(
-                            Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
-                            get("client.id").orElse(clientId),
-                            Client.Limits.within(responseMs),
-                            security(call));
+            var client = call.open(
+                    Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
+                    get("client.id").orElse(clientId),
+                    Client.Limits.within(responseMs),
+                    security(call));
             client.onLongWait(call.streams().err()::println);
             return client;
         } catch (IllegalArgumentException e) {

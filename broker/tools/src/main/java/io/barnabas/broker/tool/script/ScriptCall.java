@@ -12,6 +12,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.connection.Addresses;
+import io.barnabas.broker.client.connection.ClusterCheck;
 import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.security.MissingRight;
@@ -35,6 +36,7 @@ final class ScriptCall implements AutoCloseable {
     private final Streams streams;
     private final ClientPlatform platform;
     private final Set<String> explained = new HashSet<>();
+    private final ClusterCheck clusterCheck = ClusterCheck.stopping();
     private ClientSecurity security = ClientSecurity.NONE;
     private Client client;
     private Topics topics;
@@ -62,6 +64,17 @@ final class ScriptCall implements AutoCloseable {
 
     ClientPlatform platform() {
         return platform;
+    }
+
+    /** A client that stops at a connection to another cluster. The caller closes it. */
+    Client open(List<HostPort> bootstrap, String clientId, Client.Limits limits, ClientSecurity ofClient) {
+        return platform.connect(bootstrap, clientId, limits, ofClient)
+                .useClusterCheck(clusterCheck)
+                .compareBootstrap();
+    }
+
+    ClusterCheck clusterCheck() {
+        return clusterCheck;
     }
 
     /** Declares the options for the connection to the cluster. */

@@ -66,7 +66,12 @@ public final class Scripts {
 
     private static int run(Script script, ScriptCall call) throws IOException {
         try {
-            return script.run(call);
+            int code = script.run(call);
+            if (code == 0) {
+                // Like Kafka's, some scripts end with 0 after an error. That must not hide a wrong cluster.
+                call.clusterCheck().throwIfStopped();
+            }
+            return code;
         } catch (ApiException e) {
             call.out().flush();
             call.streams().err().println(e.getMessage());

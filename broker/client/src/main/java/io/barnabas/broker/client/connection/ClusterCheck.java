@@ -1,0 +1,160 @@
+package io.barnabas.broker.client.connection;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.BrokerIntroduction;
+import io.barnabas.protocol.ErrorCode;
+
+/**
+ * Knows which cluster the first connection has reached, and refuses the connections that reach another. All clients of a
+ * command share one. Any thread.
+ */
+public final class ClusterCheck {
+    private static final String ADVICE =
+            " Check the bootstrap addresses, the published ports, and advertised.listeners of the brokers.";
+
+    /** Guarded by itself. */
+    private final Known known;
+
+    private volatile boolean stops;
+    private volatile ApiException stop;
+
+    /** A broker's process, and where it has answered. */
+    record Sighting(HostPort address, BrokerIntroduction broker) {}
+
+    /**
+     * Why a connection is refused.
+     *
+     * @param phrase a part of a sentence about the connection's address
+     */
+    record Mismatch(String phrase, ApiException error) {}
+
+    /** @param address null if the id is not from a connection */
+    private record Origin(String clusterId, HostPort address, String words) {}
+
+    private static final class Known {
+        final Map<Integer, Sighting> brokers = new HashMap<>();
+        Origin origin;
+    }
+
+    private ClusterCheck(Known known, boolean stops) {
+        this.known = known;
+        this.stops = stops;
+    }
+
+    /** A check after whose refusal the other connections go on. */
+    public static ClusterCheck ofConnections() {
+        return new ClusterCheck(new Known(), false);
+    }
+
+    /** A check after whose refusal no request is sent any more, so that code that outlasts errors changes nothing. */
+    public static ClusterCheck stopping() {
+        return new ClusterCheck(new Known(), true);
+    }
+
+    /** Lets the other connections go on after a refusal, for a command that reports it, or has changes to take back. */
+    public void neverStop() {
+        stops = false;
+    }
+
+    /** A check for the same cluster that stops nothing, for addresses that the cluster may have given up. */
+    public ClusterCheck withoutStop() {
+        return new ClusterCheck(known, false);
+    }
+
+    /**
+     * Sets the cluster before any connection does.
+     *
+     * @param holder what has this id, as the subject of a sentence
+     */
+    public void expect(String clusterId, String holder) {
+        synchronized (known) {
+            known.origin = new Origin(clusterId, null, holder + " has");
+        }
+    }
+
+    /** Lets the next connection set the cluster, because the first has reached a wrong one. */
+    public void forget() {
+        synchronized (known) {
+            known.origin = null;
+            known.brokers.clear();
+        }
+    }
+
+    /** The refusal that has stopped the clients. */
+    public Optional<ApiException> stop() {
+        return Optional.ofNullable(stop);
+    }
+
+    public void throwIfStopped() {
+        if (stop != null) {
+            throw stop;
+        }
+    }
+
+    /** Takes the cluster id that a node has told. */
+    Optional<Mismatch> compare(HostPort address, String clusterId) {
+        Origin origin;
+        synchronized (known) {
+            if (known.origin == null) {
+                known.origin = new Origin(clusterId, address, address + " leads to");
+            }
+            origin = known.origin;
+        }
+        if (origin.clusterId().equals(clusterId)) {
+            return Optional.empty();
+        }
+        var found = TerminalEscapes.name(clusterId);
+        var words = address.equals(origin.address()) ? "earlier it led to" : origin.words();
+        return Optional.of(refuse(
+                "a broker of the cluster " + found + " answers there",
+                address + " leads to the cluster " + found + ", but "
+                        + TerminalEscapes.name(words + " the cluster " + origin.clusterId()) + "."));
+    }
+
+    /**
+     * Takes the process that has answered, unless another one has answered for the same node at another address. Then
+     * it returns that: either the broker has restarted since, or it has a twin.
+     */
+    Optional<Sighting> rivalOf(Sighting now) {
+        synchronized (known) {
+            var earlier = known.brokers.putIfAbsent(now.broker().nodeId(), now);
+            if (earlier == null
+                    || earlier.broker().incarnation().equals(now.broker().incarnation())) {
+                return Optional.empty();
+            }
+            if (earlier.address().equals(now.address())) {
+                restarted(now);
+                return Optional.empty();
+            }
+            return Optional.of(earlier);
+        }
+    }
+
+    void restarted(Sighting now) {
+        synchronized (known) {
+            known.brokers.put(now.broker().nodeId(), now);
+        }
+    }
+
+    Mismatch refuseTwin(Sighting twin, Sighting earlier, String clusterId) {
+        return refuse(
+                "a broker of another cluster answers there, which has the same cluster id and node id",
+                twin.address() + " leads to another cluster than " + earlier.address()
+                        + ", although both have the cluster id " + TerminalEscapes.name(clusterId)
+                        + ": two different brokers answer as node "
+                        + twin.broker().nodeId() + ".");
+    }
+
+    private Mismatch refuse(String phrase, String sentence) {
+        var error = new ApiException(ErrorCode.INCONSISTENT_CLUSTER_ID, sentence + ADVICE);
+        if (stops && stop == null) {
+            stop = error;
+        }
+        return new Mismatch(phrase, error);
+    }
+}
