@@ -1,6 +1,7 @@
 package io.barnabas.broker.schema;
 
 import java.io.IOException;
+import java.util.function.LongConsumer;
 
 import io.barnabas.broker.client.LibraryFolder;
 
@@ -19,7 +20,7 @@ public final class SchemaLibraries {
 
         SchemaCodec parseAvroFiles(SchemaSource files);
 
-        ParsedSchema parseForRegistry(SchemaSource source, boolean isNew);
+        ParsedSchema parseForRegistry(SchemaSource source, boolean isNew, LongConsumer admit);
 
         long parsedBytes(SchemaSource source);
     }
@@ -38,14 +39,19 @@ public final class SchemaLibraries {
 
     /** Parses a schema that is to be registered. Throws {@link SchemaException} if it is invalid or too large. */
     public static ParsedSchema parseNew(SchemaSource source) {
-        var schema = parser().parseForRegistry(withinLimit(source), true);
+        return parseNew(source, bytes -> {});
+    }
+
+    /** The same, but first tells {@code admit} the size of each form that it builds. That may throw. */
+    public static ParsedSchema parseNew(SchemaSource source, LongConsumer admit) {
+        var schema = parser().parseForRegistry(withinLimit(source), true, admit);
         // It is the canonical text that is stored and parsed again, and that can be longer than the source.
         var stored = schema.canonicalText();
         if (!UTF_8.newEncoder().canEncode(stored)) {
             throw new SchemaException("The schema is invalid: it has half of a surrogate pair.");
         }
         if (!stored.equals(source.text())) {
-            parseStored(new SchemaSource(source.type(), stored, source.references()));
+            parseStored(new SchemaSource(source.type(), stored, source.references()), admit);
         }
         return schema;
     }
@@ -55,7 +61,12 @@ public final class SchemaLibraries {
      * defaults. Where both succeed, they give the same texts.
      */
     public static ParsedSchema parseStored(SchemaSource source) {
-        return parser().parseForRegistry(withinLimit(source), false);
+        return parseStored(source, bytes -> {});
+    }
+
+    /** The same, with {@code admit} as in {@link #parseNew(SchemaSource, LongConsumer)}. */
+    public static ParsedSchema parseStored(SchemaSource source, LongConsumer admit) {
+        return parser().parseForRegistry(withinLimit(source), false, admit);
     }
 
     /** An estimate from above of the heap that the result of {@link #parseStored} holds. */

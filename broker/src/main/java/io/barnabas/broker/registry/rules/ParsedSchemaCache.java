@@ -1,6 +1,7 @@
 package io.barnabas.broker.registry.rules;
 
 import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -36,10 +37,9 @@ public final class ParsedSchemaCache {
             admit.accept(cached.bytes());
             return (ParsedSchema) cached.value();
         }
-        long bytes = SchemaLibraries.parsedBytes(schema.source());
-        admit.accept(bytes);
-        var parsed = SchemaLibraries.parseStored(schema.source());
-        keep(key, new CachedValue(parsed, bytes));
+        var sizes = new LongSummaryStatistics();
+        var parsed = SchemaLibraries.parseStored(schema.source(), admit.andThen(sizes));
+        keep(key, new CachedValue(parsed, sizes.getMax()));
         return parsed;
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.logging.Logger;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -22,6 +23,8 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
     /** Of a key or value, and of the JSON that is encoded. */
     static final int MAX_BYTES = 4 << 20;
 
+    static final String INVALID = "The schema is invalid";
+
     /** They log what they throw, and what is harmless in a schema. A logger without a reference forgets its settings. */
     private static final List<Logger> LIBRARY_LOGS = List.of(
             Logger.getLogger("com.networknt.schema"),
@@ -34,7 +37,7 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
 
     @Override
     public SchemaCodec parse(SchemaSource source) {
-        return new Guarded(guard("The schema is invalid", () -> switch (source.type()) {
+        return new Guarded(guard(INVALID, () -> switch (source.type()) {
             case AVRO -> new AvroCodec(AvroSchemas.parse(source));
             case PROTOBUF -> ProtobufCodec.of(source);
             case JSON -> new JsonSchemaCodec(source);
@@ -43,17 +46,18 @@ public final class GuardedCodecs implements SchemaLibraries.SchemaParser {
 
     @Override
     public SchemaCodec parseAvroFiles(SchemaSource files) {
-        return new Guarded(guard("The schema is invalid", () -> new AvroCodec(AvroSchemas.outermost(files))));
+        return new Guarded(guard(INVALID, () -> new AvroCodec(AvroSchemas.outermost(files))));
     }
 
     @Override
-    public ParsedSchema parseForRegistry(SchemaSource source, boolean isNew) {
-        return new GuardedSchema(guard("The schema is invalid", () -> switch (source.type()) {
-            case AVRO -> new ParsedAvroSchema(source, isNew);
-            case JSON -> new ParsedJsonSchema(source, isNew);
-
-            case PROTOBUF -> ParsedProtobufSchema.parse(source, isNew);
-        }));
+    public ParsedSchema parseForRegistry(SchemaSource source, boolean isNew, LongConsumer admit) {
+        admit.accept(ParsedSize.of(source));
+        return new GuardedSchema(
+                switch (source.type()) {
+                    case AVRO -> guard(INVALID, () -> new ParsedAvroSchema(source, isNew));
+                    case JSON -> guard(INVALID, () -> new ParsedJsonSchema(source, isNew));
+                    case PROTOBUF -> ParsedProtobufSchema.parse(source, isNew, admit);
+                });
     }
 
     @Override

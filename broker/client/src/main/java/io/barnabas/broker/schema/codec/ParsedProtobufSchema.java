@@ -3,16 +3,21 @@ package io.barnabas.broker.schema.codec;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.barnabas.broker.schema.CheckBudget;
 import io.barnabas.broker.schema.CompatibilityPolicy;
 import io.barnabas.broker.schema.ParsedSchema;
+import io.barnabas.broker.schema.SchemaException;
 import io.barnabas.broker.schema.SchemaIncompatibility;
 import io.barnabas.broker.schema.SchemaNormalization;
 import io.barnabas.broker.schema.SchemaSource;
 import io.barnabas.broker.schema.SchemaType;
+
+import static io.barnabas.broker.schema.codec.GuardedCodecs.INVALID;
+import static io.barnabas.broker.schema.codec.GuardedCodecs.guard;
 
 /**
  * A Protobuf schema in a registry.
@@ -31,17 +36,22 @@ record ParsedProtobufSchema(
     /** A text has no file name, and clients replace the one of a descriptor. */
     private static final String FILE_NAME = "default";
 
-    static ParsedProtobufSchema parse(SchemaSource source, boolean isNew) throws IOException {
+    /** @param admit is told what the schema takes once it is printed, which its source does not show */
+    static ParsedProtobufSchema parse(SchemaSource source, boolean isNew, LongConsumer admit) {
         if (source.text().isBlank()) {
-            throw new IOException("it is empty");
+            throw new SchemaException(INVALID + ": it is empty.");
         }
-        var schema = link(source, isNew);
+        var schema = guard(INVALID, () -> link(source, isNew));
+        admit.accept(schema.options.printedBytes());
         if (isNew || ProtoFiles.isDescriptor(source.text())) {
             // If the text gives the descriptor back, no other schema can have that text, and so its id.
-            var printed = new SchemaSource(source.type(), schema.canonicalText(), source.references());
-            if (!printed.text().equals(source.text())
-                    && !link(printed, false).descriptor.equals(schema.descriptor)) {
-                throw new IOException("it has a part that would be lost in the registry's .proto text");
+            var printed = new SchemaSource(source.type(), guard(INVALID, schema::canonicalText), source.references());
+            if (!printed.text().equals(source.text())) {
+                admit.accept(ParsedSize.of(printed));
+                if (!guard(INVALID, () -> link(printed, false)).descriptor.equals(schema.descriptor)) {
+                    throw new SchemaException(
+                            INVALID + ": it has a part that would be lost in the registry's .proto text.");
+                }
             }
         }
         return schema;

@@ -43,6 +43,7 @@ final class ProtoOptions {
     private final boolean isNew;
     private int costPerByte = MIN_COST_PER_BYTE;
     private long cost;
+    private long printedBytes;
 
     /** Knows Protobuf's own options, and those that the files define. */
     ProtoOptions(ProtoSymbols symbols, Collection<FileDescriptor> files, boolean isNew) {
@@ -102,12 +103,18 @@ final class ProtoOptions {
         }
         // Decoding merges the parts of a value, so that equal options have equal bytes.
         var parser = options.getParserForType();
-        var merged = parser.parsePartialFrom(
-                parser.parsePartialFrom(bytes, extensions).toByteString());
+        var decoded = parser.parsePartialFrom(bytes, extensions);
+        printedBytes += ParsedSize.ofPrintedOptions(decoded);
+        var merged = parser.parsePartialFrom(decoded.toByteString());
         if (!ProtoDeclarations.uninterpreted(merged).isEmpty()) {
             throw new IllegalArgumentException("no option may set uninterpreted_option");
         }
         return ProtoDeclarations.withUninterpreted(merged, left);
+    }
+
+    /** The heap for printing all options that were interpreted. */
+    long printedBytes() {
+        return printedBytes;
     }
 
     /** Returns the options with the custom ones as fields. */
