@@ -35,6 +35,11 @@ class GreedyRegistryIT {
     private static final int ORDINARY_FIELDS = 500;
     private static final String LARGE = withNote(900_000);
 
+    /** It takes nearly all the heap for schemas, and its estimate is hardly too high. */
+    private static final String WHOLE_SHARE = IntStream.range(0, 42_000)
+            .mapToObj(i -> "{\\\"const\\\":" + i + "}")
+            .collect(Collectors.joining(",", "{\"schemaType\":\"JSON\",\"schema\":\"{\\\"oneOf\\\":[", "]}\"}"));
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private GreedyNode node;
@@ -69,10 +74,8 @@ class GreedyRegistryIT {
             }
             assertServesOther("checks of clients that have left");
 
-            // Stored schemas shrink the heap for parsing, so only smaller ones can fill the rest of the registry.
-            hoardUntilRefused(LARGE, "Give it a larger heap");
-            assertServesOther("a schema that cannot be parsed any more");
-            hoardUntilRefused(withNote(100_000), "no memory for further schemas");
+            hoardUntilRefused(LARGE);
+            hoardUntilRefused(withNote(100_000));
             crowd("lists of a full registry", i -> call("GET", "/schemas?limit=1", ""));
             crowd("refused checks in a full registry", i -> check);
             var ordinary = "/compatibility" + SUBJECT + "ordinary/versions";
@@ -80,17 +83,20 @@ class GreedyRegistryIT {
                     "{\"is_compatible\":true}",
                     post(GreedyNode.GREEDY, ordinary, withFields(1)).body());
             crowd("checks in a full registry", i -> call("POST", ordinary, withFields(ORDINARY_FIELDS - i)));
+            var lookup = SUBJECT + "ordinary?normalize=true";
+            assertEquals(404, post(GreedyNode.GREEDY, lookup, WHOLE_SHARE).statusCode());
+            crowd("the largest lookups in a full registry", i -> call("POST", lookup, WHOLE_SHARE));
             node.restart();
             assertServesOther("a restart");
         }
     }
 
-    private void hoardUntilRefused(String schema, String reason) throws Exception {
+    private void hoardUntilRefused(String schema) throws Exception {
         HttpResponse<String> response;
         do {
             response = register(GreedyNode.GREEDY, "hoard-" + hoarded++, schema);
         } while (response.statusCode() == 200);
-        assertTrue(response.body().contains(reason), response.body());
+        assertTrue(response.body().contains("no memory for further schemas"), response.body());
     }
 
     private static String withNote(int length) {

@@ -48,8 +48,15 @@ final class RegistryCalls {
         return succeed("GET", route, Map.of());
     }
 
-    /** Repeats the call while the registry starts, or {@code _schemas} has no leader. */
     JsonNode succeed(String method, String route, Map<String, ?> body) throws IOException, InterruptedException {
+        var answer = call(method, route, body);
+        assertEquals(2, answer.statusCode() / 100, method + " " + route + ": " + answer.body());
+        return JSON.readTree(answer.body());
+    }
+
+    /** Repeats the call while the registry starts, or {@code _schemas} has no leader. */
+    HttpResponse<String> call(String method, String route, Map<String, ?> body)
+            throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(url + route))
                 .timeout(Side.PATIENCE)
                 .method(
@@ -63,10 +70,6 @@ final class RegistryCalls {
             answer.set(http.send(request, HttpResponse.BodyHandlers.ofString()));
             return answer.get().statusCode() < 500;
         });
-        assertEquals(
-                2,
-                answer.get().statusCode() / 100,
-                method + " " + route + ": " + answer.get().body());
-        return JSON.readTree(answer.get().body());
+        return answer.get();
     }
 }

@@ -25,7 +25,7 @@ public record OrderSchemas(SchemaType type, String topic) {
     }
 
     /** Protobuf's serializers register an import under its own name. */
-    String addressSubject() {
+    public String addressSubject() {
         return topic + "/address" + (type == SchemaType.PROTOBUF ? ".proto" : "");
     }
 
@@ -42,7 +42,7 @@ public record OrderSchemas(SchemaType type, String topic) {
         return order;
     }
 
-    SchemaBody address() {
+    public SchemaBody address() {
         return body(
                 List.of(),
                 switch (type) {

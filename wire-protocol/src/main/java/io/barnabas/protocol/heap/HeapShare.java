@@ -76,7 +76,7 @@ public enum HeapShare {
     UPLOAD_INDEX(Use.LIMIT, 12.5),
     /** The schema registry's cache of parsed schemas. */
     PARSED_SCHEMAS(Use.LIMIT, 1.6),
-    /** All that the schema registry parses and compares at one time, if stored state leaves so much. */
+    /** The schemas that the schema registry parses at one time. It is about what all stored state leaves. */
     SCHEMA_WORK(Use.LIMIT, 33),
     /** The parts that a restore copies at the same time. */
     RESTORED_PARTS(Use.LIMIT, 6.25, 8),

@@ -15,7 +15,6 @@ import io.barnabas.broker.schema.CompatibilityPolicy;
 import io.barnabas.broker.schema.SchemaException;
 import io.barnabas.broker.schema.SchemaIncompatibility;
 import io.barnabas.broker.schema.SchemaLibraries;
-import io.barnabas.broker.schema.SchemaType;
 import io.barnabas.broker.text.Size;
 import io.barnabas.protocol.acl.AclOperation;
 
@@ -106,22 +105,20 @@ public final class RequestWork {
     }
 
     String text(ResolvedSchema schema, TextForm form) {
-        return remember(List.of("text", schema.key(), form), () -> cache.text(schema, form, admission(schema)));
+        return remember(List.of("text", schema.key(), form), () -> cache.text(schema, form, admission(schema, 1)));
     }
 
     /** Applies the checks that only new schemas must pass. */
     void validate(ResolvedSchema schema) {
-        remember(List.of("valid", schema.key()), () -> {
-            admission(schema).accept(SchemaLibraries.parsedBytes(schema.source()));
-            return SchemaLibraries.parseNew(schema.source()).type();
-        });
+        remember(List.of("valid", schema.key()), () -> SchemaLibraries.parseNew(schema.source(), admission(schema, 2))
+                .type());
     }
 
     UUID digest(ResolvedSchema stored, TextForm form) {
         return remember(List.of("digest", stored.key(), form), () -> {
             requireTime(searchBudget);
             searchBudget = started(searchBudget, cpuClock);
-            return cache.digest(stored, form, admission(stored));
+            return cache.digest(stored, form, admission(stored, 1));
         });
     }
 
@@ -130,8 +127,8 @@ public final class RequestWork {
             requireTime(checkBudget);
             requireTime(pairsBudget);
             long parsingStart = cpuClock.getAsLong();
-            var parsedReader = cache.parsed(reader, admission(reader));
-            var parsedWriter = cache.parsed(writer, admission(writer));
+            var parsedReader = cache.parsed(reader, admission(reader, 2));
+            var parsedWriter = cache.parsed(writer, admission(writer, 2));
             parsingNanos += cpuClock.getAsLong() - parsingStart;
             pairsBudget = started(pairsBudget, cpuClock);
             checkBudget = started(checkBudget, () -> cpuClock.getAsLong() - parsingNanos);
@@ -142,7 +139,7 @@ public final class RequestWork {
     }
 
     private CheckBudget started(CheckBudget budget, LongSupplier clock) {
-        return budget == null ? new CheckBudget(clock, heap.bytesOfRequest(isLarge)) : budget;
+        return budget == null ? new CheckBudget(clock, heap.bytesOfComparison(isLarge)) : budget;
     }
 
     private void requireTime(CheckBudget budget) {
@@ -155,26 +152,35 @@ public final class RequestWork {
 
     private void requireHeapForChecks(CheckBudget budget) {
         if (budget.lacksHeap()) {
-            throw lackOfHeap("The comparison needs more");
+            throw lackOfHeap("The comparison needs more", heap.bytesOfComparison(true));
         }
     }
 
-    /** A step holds two parsed schemas, and what the parser of the second needs meanwhile. That of JSON needs little. */
-    private LongConsumer admission(ResolvedSchema schema) {
-        double copies = schema.source().type() == SchemaType.JSON ? 2.25 : 3;
+    /**
+     * A step holds so many parsed schemas, and what a parser or printer needs meanwhile. A search holds one and a new schema
+     * two, so what was accepted is also found in a somewhat larger form.
+     */
+    private LongConsumer admission(ResolvedSchema schema, int schemas) {
+        double copies = schemas
+                + switch (schema.source().type()) {
+                    case JSON -> 0.25;
+                    case AVRO -> 0.5;
+                    // A printed text is parsed again, to prove that it has lost nothing.
+                    case PROTOBUF -> 1.5;
+                };
         return parsedBytes -> requireHeap((long) (copies * parsedBytes));
     }
 
     private void requireHeap(long bytes) {
         long missing = bytes - heap.bytesOfRequest(isLarge);
         if (missing > 0) {
-            throw lackOfHeap("The schema may need " + new Size(missing) + " more");
+            throw lackOfHeap("The schema may need " + new Size(missing) + " more", heap.bytesOfRequest(true));
         }
     }
 
-    private RuntimeException lackOfHeap(String need) {
+    private RuntimeException lackOfHeap(String need, long largeBytes) {
         if (isLarge) {
-            return RegistryError.NO_HEAP.exception(need + " heap than the " + new Size(heap.bytesOfRequest(true))
+            return RegistryError.NO_HEAP.exception(need + " heap than the " + new Size(largeBytes)
                     + " that this broker has for schemas. Give it a larger heap.");
         }
         // Any number of requests may wait for their turn, and only their bodies are counted meanwhile.

@@ -8,24 +8,39 @@ import io.barnabas.protocol.heap.HeapShare;
  * The heap for parsing, printing and comparing schemas. Each thread of the registry has a small part. The rest is for one
  * large request at a time, so the sum has a bound although no request counts its bytes or waits on a thread.
  *
- * @param totalBytes asked anew for each request
+ * @param schemaBytes for the schemas themselves
+ * @param comparisonBytes for what a comparison remembers besides its two schemas
  */
-public record SchemaHeap(LongSupplier totalBytes) {
+public record SchemaHeap(LongSupplier schemaBytes, LongSupplier comparisonBytes) {
     public static final int MAX_THREADS = 8;
 
     /** The threads together get one in so many bytes. */
     private static final int PARTS = 8;
 
-    /** Takes only what the state of clients leaves of its budget, or else the room for single operations. */
+    public SchemaHeap(LongSupplier bytes) {
+        this(bytes, bytes);
+    }
+
+    /**
+     * The share for schemas is fixed, so that no client can keep another from finding its schema. Only a new schema needs
+     * comparisons. They get what the state of clients leaves of its budget, or else the room for single operations.
+     */
     public static SchemaHeap ofProcess() {
-        return new SchemaHeap(() -> {
+        return new SchemaHeap(HeapShare.SCHEMA_WORK::bytes, () -> {
             long unused = HeapShare.CLIENT_STATE.bytes() - HeapShare.clientStateBytes();
             return Math.min(HeapShare.SCHEMA_WORK.bytes(), Math.max(HeapShare.REQUEST.bytes(), unused));
         });
     }
 
     long bytesOfRequest(boolean isLarge) {
-        long total = totalBytes.getAsLong();
+        return partOf(schemaBytes.getAsLong(), isLarge);
+    }
+
+    long bytesOfComparison(boolean isLarge) {
+        return partOf(comparisonBytes.getAsLong(), isLarge);
+    }
+
+    private static long partOf(long total, boolean isLarge) {
         return isLarge ? total - total / PARTS : total / PARTS / MAX_THREADS;
     }
 }

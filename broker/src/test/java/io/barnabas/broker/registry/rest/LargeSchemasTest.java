@@ -25,7 +25,7 @@ class LargeSchemasTest {
 
     LargeSchemasTest() {
         registry.heapBytes = 40 << 20;
-        registry.define("LARGE", enumOf(2_000)).define("LARGER", enumOf(2_001)).define("HUGE", enumOf(60_000));
+        registry.define("LARGE", enumOf(2_000)).define("LARGER", enumOf(2_001)).define("HUGE", enumOf(80_000));
         registry.expect("POST /subjects/a/versions $LARGE\nPOST /subjects/b/versions $INT");
     }
 

@@ -13,6 +13,7 @@ import io.barnabas.broker.schema.CompatibilityPolicy;
 import io.barnabas.broker.schema.SchemaIncompatibility;
 import io.barnabas.broker.schema.SchemaSource;
 import io.barnabas.broker.schema.SchemaType;
+import io.barnabas.protocol.heap.HeapShare;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -88,6 +89,19 @@ class RequestWorkTest {
                 RegistryError.TIMEOUT,
                 assertThrows(RegistryException.class, () -> slowWork.digest(version(2), TextForm.CANONICAL))
                         .error());
+    }
+
+    @Test
+    void theStateOfClientsTakesNoHeapFromSchemas() {
+        var heap = SchemaHeap.ofProcess();
+        long onEmptyNode = heap.bytesOfRequest(true);
+
+        var release = HeapShare.countClientState(HeapShare.CLIENT_STATE::mostBytes);
+        try {
+            assertEquals(onEmptyNode, heap.bytesOfRequest(true));
+        } finally {
+            release.run();
+        }
     }
 
     @Test

@@ -1,0 +1,207 @@
+package io.barnabas.compat.releases;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.barnabas.broker.schema.SchemaType;
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.cluster.Role;
+import io.barnabas.compat.schemas.OrderSchemas;
+import io.barnabas.storage.testing.RoomyFolder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.barnabas.broker.schema.SchemaType.AVRO;
+import static io.barnabas.broker.schema.SchemaType.JSON;
+import static io.barnabas.broker.schema.SchemaType.PROTOBUF;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Release 0.5.0 stores the schemas of the registry's tests. Today's node finds them, although others have filled its heap. */
+@Tag("long")
+@Tag("suite-schemas")
+@Timeout(900)
+class AcceptedSchemasIT {
+    /** What a node takes in a container of 512 MiB. */
+    private static final String HEAP = "-Xmx179m";
+
+    private static final int INVALID_SCHEMA = 42201;
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final List<String> ROUTES = List.of("", "?normalize=true", "/versions", "/versions?normalize=true");
+
+    private record SubjectSchema(String subject, SchemaType type, String text, Object references) {
+        SubjectSchema(String subject, SchemaType type, String text) {
+            this(subject, type, text, List.of());
+        }
+
+        String route() {
+            return "/subjects/" + URLEncoder.encode(subject, UTF_8);
+        }
+
+        Map<String, ?> body(String form) {
+            return Map.of("schemaType", type, "schema", form, "references", references);
+        }
+    }
+
+    /** @param forms the texts that serializers may send, by their names */
+    private record AcceptedSchema(SubjectSchema schema, int id, Map<String, String> forms) {}
+
+    @Test
+    void eachIsFoundInEachForm(@TempDir(factory = RoomyFolder.class) Path folder) throws Exception {
+        try (var node = ChildBroker.unformatted(
+                        Product.BARNABAS,
+                        folder,
+                        List.of(Role.BOTH),
+                        Map.of("offsets.topic.replication.factor", "1"),
+                        List.of(HEAP))
+                .get(0)) {
+            RegistryCalls.turnOn(node);
+            Released.FIFTH.installOn(node);
+            node.start();
+            var registry = new RegistryCalls(node);
+            registry.succeed("PUT", "/config", Map.of("compatibility", "NONE"));
+            var accepted = new ArrayList<AcceptedSchema>();
+            for (var schema : corpus()) {
+                accept(registry, schema).ifPresent(accepted::add);
+            }
+            assertTrue(accepted.stream().map(AcceptedSchema::schema).toList().containsAll(largest()));
+            node.stop();
+            node.install(Build.in(Build.SOURCES).distribution());
+            node.start();
+            fill(registry);
+
+            var missed = new ArrayList<String>();
+            for (var each : accepted) {
+                missed.addAll(missesOf(registry, each));
+            }
+
+            assertEquals("", String.join("\n", missed));
+        }
+    }
+
+    /** Empty if the release takes the schema for invalid, as it does with a few texts of Confluent's registry. */
+    private static Optional<AcceptedSchema> accept(RegistryCalls registry, SubjectSchema schema) throws Exception {
+        var answer = send(registry, schema, "/versions", schema.text());
+        if (answer.path("error_code").asInt() == INVALID_SCHEMA) {
+            return Optional.empty();
+        }
+        var forms = new LinkedHashMap<String, String>();
+        forms.put("as registered", schema.text());
+        forms.put("reformatted", schema.text().replaceFirst("[{;]", "$0\n  "));
+        if (schema.type() == PROTOBUF) {
+            var stored = registry.get(schema.route() + "/versions/latest?format=serialized");
+            forms.put("as a descriptor", stored.required("schema").asText());
+        }
+        return Optional.of(new AcceptedSchema(schema, answer.required("id").asInt(), forms));
+    }
+
+    private static JsonNode send(RegistryCalls registry, SubjectSchema schema, String route, String form)
+            throws Exception {
+        return MAPPER.readTree(
+                registry.call("POST", schema.route() + route, schema.body(form)).body());
+    }
+
+    /** Stored texts take all the heap that they are counted with, unlike other state. */
+    private static void fill(RegistryCalls registry) throws Exception {
+        for (int count = 0; ; count++) {
+            var text = "{\"type\":\"int\",\"note\":\"" + count + "x".repeat(200_000) + "\"}";
+            var answer = registry.call("POST", "/subjects/other" + count + "/versions", Map.of("schema", text));
+            if (answer.statusCode() != 200) {
+                assertTrue(answer.body().contains("no memory for further schemas"), answer.body());
+                return;
+            }
+        }
+    }
+
+    private static List<String> missesOf(RegistryCalls registry, AcceptedSchema accepted) throws Exception {
+        var schema = accepted.schema();
+        // A client that normalizes counts other paths than this text has, so its registration rightly adds a version.
+        var routes = schema.subject().matches("own.mapfirst.*") ? ROUTES.subList(0, ROUTES.size() - 1) : ROUTES;
+        var missed = new ArrayList<String>();
+        for (var form : accepted.forms().entrySet()) {
+            for (var route : routes) {
+                var answer = send(registry, schema, route, form.getValue());
+                if (answer.path("id").asInt() != accepted.id()) {
+                    missed.add(schema.subject() + route + " " + form.getKey() + ": "
+                            + answer.path("message").asText("the id " + answer.path("id")));
+                }
+            }
+        }
+        return missed;
+    }
+
+    /** A schema comes after those that it refers to. */
+    private static List<SubjectSchema> corpus() throws IOException {
+        var schemas = new ArrayList<>(recorded());
+        for (var name : List.of("proto2", "proto3", "edition")) {
+            var file = Build.SOURCES.resolve("broker/client/src/test/resources/protobuf/" + name + ".proto");
+            schemas.add(new SubjectSchema(name, PROTOBUF, Files.readString(file)));
+        }
+        for (var type : SchemaType.values()) {
+            var orders = new OrderSchemas(type, type.name().toLowerCase(Locale.ROOT));
+            var widest = orders.withNotes(15_000);
+            schemas.add(new SubjectSchema(
+                    orders.addressSubject(), type, orders.address().schema()));
+            schemas.add(new SubjectSchema(orders.subject(), type, widest.schema(), widest.references()));
+        }
+        schemas.addAll(largest());
+        return schemas;
+    }
+
+    private static List<SubjectSchema> recorded() throws IOException {
+        var file = "broker/src/test/resources/io/barnabas/broker/registry/rest/recorded-texts.json";
+        return MAPPER.readTree(Build.SOURCES.resolve(file).toFile())
+                .required("versions")
+                .valueStream()
+                .sorted(Comparator.comparing(
+                        (JsonNode version) -> version.required("id").asInt()))
+                .map(version -> new SubjectSchema(
+                        version.required("subject").asText(),
+                        SchemaType.valueOf(version.required("schemaType").asText()),
+                        version.required("schema").asText(),
+                        version.withArray("references")))
+                .toList();
+    }
+
+    /** The shapes with which other tests reach the limits of sizes, heap and time. */
+    private static List<SubjectSchema> largest() {
+        var record = "{'type':'record','name':'R','fields':[%s]}";
+        var message = repeated("message Event#{%s}", 10, "string column_name_#=#;", "");
+        return List.of(
+                new SubjectSchema("note", AVRO, repeated("{'type':'int','note':'%s'}", 900_000, "x", "")),
+                new SubjectSchema("fields", AVRO, repeated(record, 25_000, "{'name':'f#','type':'int'}", ",")),
+                new SubjectSchema(
+                        "symbols", AVRO, repeated("{'type':'enum','name':'E','symbols':[%s]}", 60_000, "'s#'", ",")),
+                new SubjectSchema(
+                        "properties", JSON, repeated("{'properties':{%s}}", 25_000, "'f#':{'type':'number'}", ",")),
+                new SubjectSchema("constants", JSON, repeated("{'oneOf':[%s]}", 60_000, "{'const':#}", ",")),
+                new SubjectSchema("messages", PROTOBUF, repeated("syntax='proto3';%s", 150, message, "")),
+                new SubjectSchema(
+                        "maps", PROTOBUF, repeated("syntax='proto3';message M{%s}", 2_000, "map<int32,M> a#=#;", "")));
+    }
+
+    /** Each item has its number in the place of {@code #}. A single quote stands for a double one. */
+    private static String repeated(String whole, int count, String item, String between) {
+        return whole.formatted(IntStream.rangeClosed(1, count)
+                        .mapToObj(i -> item.replace("#", Integer.toString(i)))
+                        .collect(Collectors.joining(between)))
+                .replace('\'', '"');
+    }
+}
