@@ -115,7 +115,7 @@ public final class TestProcesses {
         LOGS.clear();
     }
 
-    private static void kill(Process process) {
+    static void kill(Process process) {
         if (process.isAlive()) {
             // The children are listed first, because they are nobody's after the end of their parent.
             Stream.concat(Stream.of(process.toHandle()), process.descendants())

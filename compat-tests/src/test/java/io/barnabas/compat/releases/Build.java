@@ -70,18 +70,23 @@ public record Build(Path distribution, Path junitClasses) {
         }
     }
 
+    /** A program with the JDK of the tests. */
+    static ProcessBuilder process(Path folder, Map<String, String> environment, List<String> command) {
+        var builder = new ProcessBuilder(command).directory(folder.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
     /** Runs a program with the JDK of the tests. */
     static Outcome run(Path folder, Map<String, String> environment, List<String> command)
             throws IOException, InterruptedException {
         var out = Files.createTempFile("barnabas", ".out");
         var err = Files.createTempFile("barnabas", ".err");
-        var builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        var builder = process(folder, environment, command)
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().putAll(environment);
         try {
             var process = TestProcesses.start(builder);
             if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {

@@ -21,6 +21,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.mirror.Side;
+import io.barnabas.compat.programs.Outcome;
+import io.barnabas.harness.PseudoTerminal;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -45,6 +47,14 @@ final class ReleasedScript {
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users", "User:ANONYMOUS");
 
+    /** Who runs the lines, and where. */
+    enum Runner {
+        RELEASE,
+        TODAY,
+        /** Nobody types at the terminal, and the shell starts each command as it does for a person. */
+        TODAY_AT_A_TERMINAL
+    }
+
     private final Released release;
     private final List<String> lines;
 
@@ -60,8 +70,10 @@ final class ReleasedScript {
                 .toList();
     }
 
-    /** Runs the lines on a new node of the build. Returns their exit codes and data, and then the stored records. */
-    List<JsonNode> run(Build build, boolean isToday, Path folder) throws Exception {
+    /** Runs the lines on a new node. Returns their exit codes and data, and then the stored records. */
+    List<JsonNode> run(Runner runner, Path folder) throws Exception {
+        boolean isToday = runner != Runner.RELEASE;
+        var build = isToday ? Build.in(Build.SOURCES) : release.build();
         var work = Files.createDirectories(folder.resolve("work"));
         try (var files = Files.list(FOLDER.resolve("files"))) {
             for (var file : files.toList()) {
@@ -86,12 +98,25 @@ final class ReleasedScript {
                     var next = i + 1 < lines.size() ? lines.get(i + 1) : "";
                     var options = isToday && next.startsWith("~") ? next.substring(1) : "";
                     var typed = line.replace(GUIDES_REGISTRY, registry.url()) + options;
-                    var outcome = Build.run(work, environment, List.of("bash", "-o", "pipefail", "-c", typed));
+                    var outcome = runner == Runner.TODAY_AT_A_TERMINAL
+                            ? atATerminal(work, environment, typed)
+                            : Build.run(work, environment, List.of("bash", "-o", "pipefail", "-c", typed));
                     answers.add(answer(line, outcome.status(), outcome.out()));
                 }
             }
             answers.addAll(stored(node.bootstrapServers()));
             return answers;
+        }
+    }
+
+    /** Without the last line, the shell would replace itself with the command. */
+    private static Outcome atATerminal(Path work, Map<String, String> environment, String line)
+            throws IOException, InterruptedException {
+        var script = "exec >printed\n" + line + "\nexit";
+        var shell = Build.process(work, environment, List.of("bash", "-m", "-o", "pipefail", "-c", script));
+        try (var terminal = new PseudoTerminal(shell)) {
+            var exit = terminal.awaitExit();
+            return new Outcome(exit.code(), Files.readString(work.resolve("printed")), exit.text());
         }
     }
 

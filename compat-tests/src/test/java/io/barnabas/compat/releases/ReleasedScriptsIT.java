@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.barnabas.compat.programs.InThisJvm;
+import io.barnabas.compat.releases.ReleasedScript.Runner;
+import io.barnabas.harness.PseudoTerminal;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,15 +44,25 @@ class ReleasedScriptsIT {
         return Released.selected().filter(Released::hasTiering);
     }
 
-    /** The scripts run side by side, because each spends its time on starting JVMs. */
     @Test
     @Tag("slow")
     void eachScriptGetsTheAnswersOfItsRelease() throws Exception {
+        checkAll(PseudoTerminal.isPossible() ? Runner.TODAY_AT_A_TERMINAL : Runner.TODAY);
+    }
+
+    @Test
+    @Tag("long")
+    void eachScriptGetsThemWithoutATerminalToo() throws Exception {
+        checkAll(Runner.TODAY);
+    }
+
+    /** The scripts run side by side, because each spends its time on starting JVMs. */
+    private void checkAll(Runner runner) throws Exception {
         InThisJvm.quiet();
         var threads = Executors.newCachedThreadPool();
         try {
             var checks = releases()
-                    .<Callable<Released>>map(release -> () -> check(release))
+                    .<Callable<Released>>map(release -> () -> check(release, runner))
                     .toList();
             for (var outcome : threads.invokeAll(checks)) {
                 outcome.get();
@@ -60,9 +72,9 @@ class ReleasedScriptsIT {
         }
     }
 
-    private Released check(Released release) throws Exception {
+    private Released check(Released release, Runner runner) throws Exception {
         var recorded = Files.readAllLines(answers(release));
-        var today = new ReleasedScript(release).run(Build.in(Build.SOURCES), true, folder.resolve(release.name()));
+        var today = new ReleasedScript(release).run(runner, folder.resolve(release.name()));
         for (int i = 0; i < Math.min(recorded.size(), today.size()); i++) {
             var then = ReleasedScript.JSON.readTree(recorded.get(i));
             if (ReleasedScript.asksForJson(then.path("line").asText())) {
@@ -85,7 +97,7 @@ class ReleasedScriptsIT {
         var script = new ReleasedScript(release);
         var guides = guides(release);
         script.linesOfGuides().forEach(line -> assertTrue(guides.contains(line), "No guide has the line " + line));
-        var answers = script.run(release.build(), false, folder).stream()
+        var answers = script.run(Runner.RELEASE, folder).stream()
                 .map(JsonNode::toString)
                 .toList();
         if (Boolean.getBoolean("releases.write")) {

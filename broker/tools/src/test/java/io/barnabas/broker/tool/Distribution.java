@@ -1,15 +1,22 @@
 package io.barnabas.broker.tool;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.tool.command.Commands;
+import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.harness.TestProcesses;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs the scripts of the distribution that the package phase has just unpacked. */
@@ -37,12 +44,29 @@ final class Distribution {
 
     /** Runs a command in a directory, with the Java of this test. */
     static Answer run(Path dir, Map<String, String> environment, List<String> command) throws Exception {
+        var exit = TestProcesses.run(process(dir, environment, command), Duration.ofSeconds(60));
+        return new Answer(exit.code(), exit.text());
+    }
+
+    static ProcessBuilder process(Path dir, Map<String, String> environment, List<String> command) {
         var builder = new ProcessBuilder(command).directory(dir.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("POWERSHELL_TELEMETRY_OPTOUT", "1");
         builder.environment().putAll(environment);
-        var exit = TestProcesses.run(builder, Duration.ofSeconds(60));
-        return new Answer(exit.code(), exit.text());
+        return builder;
+    }
+
+    /** Runs a command in this JVM, which is quicker where it only prepares a test. */
+    static void succeed(TestBroker broker, String... words) {
+        var line = new ArrayList<>(List.of(words));
+        line.addAll(List.of("--server", broker.bootstrapServers()));
+        assertEquals(0, Commands.run(line, new Streams(InputStream.nullInputStream(), System.out, System.err, false)));
+    }
+
+    static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     static void awaitText(Path file, String text) throws Exception {

@@ -137,7 +137,8 @@ final class MirrorMoveCommands {
     }
 
     private static StopSignal stopSignal(Call call) {
-        boolean canAsk = call.streams().canAsk();
+        // Going on too early loses records, so this also asks where it is unsure that somebody answers.
+        boolean canAsk = call.streams().hasKeyboard();
         return quietMs(call)
                 .map(StopSignal::quietFor)
                 .orElse(canAsk ? StopSignal.confirmedBy(new StopQuestion(call.streams())) : StopSignal.OBSERVED);

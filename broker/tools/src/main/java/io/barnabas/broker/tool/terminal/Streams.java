@@ -23,10 +23,19 @@ public record Streams(InputStream in, PrintStream out, PrintStream err, boolean 
                 System.in, new PrintStream(out, false, UTF_8), System.err, Boolean.getBoolean("barnabas.progress"));
     }
 
-    /** Whether a person can be asked: the command was typed, and its standard input and standard error are a terminal. */
+    /** Whether the standard input and the standard error are a terminal, which a script may have too. */
+    public boolean hasKeyboard() {
+        return progress && !keyboard().equals("false");
+    }
+
+    /** Whether a person has surely typed the command at a terminal, so that a question stops no script. */
     public boolean canAsk() {
-        var keyboard = System.getProperty("barnabas.keyboard", "false");
-        return progress && (keyboard.equals("if-typed") ? JobControl.isTypedCommand() : keyboard.equals("true"));
+        return hasKeyboard() && (keyboard().equals("true") || JobControl.isTypedCommand());
+    }
+
+    /** The launchers set it to "if-typed" at a terminal. */
+    private static String keyboard() {
+        return System.getProperty("barnabas.keyboard", "false");
     }
 
     /** Returns streams whose output appears at once. */
