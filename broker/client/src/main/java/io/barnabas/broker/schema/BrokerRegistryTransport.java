@@ -82,6 +82,11 @@ final class BrokerRegistryTransport implements RegistryTransport {
     }
 
     @Override
+    public boolean isSilent(RestCall call) {
+        return !locate();
+    }
+
+    @Override
     public String adviceOnRefusal() {
         return "Your user needs DESCRIBE on the topic of the subject.";
     }

@@ -14,6 +14,7 @@ import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.http.BoundedHttpClient;
 import io.barnabas.broker.client.http.HttpStatus;
+import io.barnabas.broker.client.http.NoResponseException;
 import io.barnabas.broker.client.http.OutgoingRequest;
 import io.barnabas.broker.client.http.ResponseTooLargeException;
 import io.barnabas.broker.client.security.KeyStores;
@@ -80,6 +81,25 @@ final class HttpRegistryTransport implements RegistryTransport {
             throw failure;
         }
         return serverError;
+    }
+
+    @Override
+    public boolean isSilent(RestCall call) {
+        return urls.stream().allMatch(url -> isSilent(url, call));
+    }
+
+    private boolean isSilent(URI url, RestCall call) {
+        try {
+            var reply = sendTo(url, call);
+            boolean findsNobody = reply.status() == HttpStatus.NOT_FOUND
+                    || (reply.status() >= HttpStatus.BAD_GATEWAY && reply.status() <= HttpStatus.GATEWAY_TIMEOUT);
+            return findsNobody && !reply.hasErrorCode();
+        } catch (NoResponseException e) {
+            // A server may refuse a client certificate by just closing the connection.
+            return !OutgoingRequest.usesTls(url) || e.isUnreachable();
+        } catch (IOException | SchemaException unusableCredentialsOrAnswer) {
+            return false;
+        }
     }
 
     private RestReply sendTo(URI url, RestCall call) throws IOException {

@@ -50,6 +50,12 @@ public final class RegistryClient implements AutoCloseable {
         return new BrokerRegistryTransport(cluster).locate();
     }
 
+    /** Whether no registry answers a question about the subject. A refusal is an answer. */
+    public boolean isSilentOn(String subject) {
+        var path = "/subjects/" + SubjectName.parse(subject).inPath() + "/versions/latest";
+        return transport.isSilent(new RestCall("GET", path, "", "the subject " + subject, lookupLimits));
+    }
+
     static SchemaException malformed() {
         return new SchemaException("The answer is not that of a schema registry.");
     }
@@ -77,7 +83,7 @@ public final class RegistryClient implements AutoCloseable {
             return switch (response.status()) {
                 case HttpStatus.OK -> JSON.std.anyFrom(response.body());
                 case HttpStatus.NOT_FOUND -> {
-                    boolean isRegistry = response.body().contains("error_code");
+                    boolean isRegistry = response.hasErrorCode();
                     throw new SchemaException(
                             "The registry does not have " + what + "." + (isRegistry ? "" : " Check its URL."),
                             isRegistry);

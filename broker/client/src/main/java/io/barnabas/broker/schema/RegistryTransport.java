@@ -21,10 +21,18 @@ interface RegistryTransport {
         }
     }
 
-    record RestReply(int status, String body) {}
+    record RestReply(int status, String body) {
+        /** False for the error page of a proxy or of another server. */
+        boolean hasErrorCode() {
+            return body.contains("error_code");
+        }
+    }
 
     /** Where there are several servers, {@code server} is the index of the one to begin with. It moves past each one that fails */
     RestReply send(RestCall call, AtomicInteger server) throws IOException;
+
+    /** Whether no registry is there to take the call. A refusal, an error and a failure of TLS are no silence. */
+    boolean isSilent(RestCall call);
 
     /** A sentence for a reader whom the registry has refused. */
     String adviceOnRefusal();

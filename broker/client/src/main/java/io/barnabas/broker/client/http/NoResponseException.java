@@ -2,6 +2,8 @@ package io.barnabas.broker.client.http;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 
@@ -26,6 +28,18 @@ public final class NoResponseException extends IOException {
                         || cause instanceof SSLException
                 ? describe(cause)
                 : cause.getClass().getSimpleName();
+    }
+
+    /** Whether nobody took the connection or answered in time, as opposed to a server that has ended it. */
+    public boolean isUnreachable() {
+        var cause = getCause();
+        return cause instanceof ConnectException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof UnknownHostException
+                || cause instanceof InterruptedIOException
+                // The JDK has no class for a network without a route.
+                || (cause instanceof SocketException
+                        && String.valueOf(cause.getMessage()).contains("unreachable"));
     }
 
     private static String describe(Throwable cause) {

@@ -141,12 +141,13 @@ final class ProduceCommand {
             }
         }
         var topic = call.words().get(0);
+        // If the registry refuses both, the advice for the values is the one that helps.
+        var values = imports ? Optional.<SchemaOptions.PartEncoder>empty() : schemas.valueEncoder(topic);
         var keys = schemas.keyEncoder(topic, call.has(KEY_SEPARATOR));
         if (imports) {
             schemas.requireOptionsOfValues();
             return Optional.of(new RecordImport(call, call.has(PARTITION)));
         }
-        var values = schemas.valueEncoder(topic);
         return keys.or(() -> values)
                 .map(any -> new LineEncoder(keys, values, call.streams().err()));
     }

@@ -47,8 +47,12 @@ record RegistryChoice(Call call) {
     }
 
     SubjectAdmin admin() {
-        var place = place();
-        return new SubjectAdmin(place.equals(BUILT_IN) ? new RegistryClient(call.client()) : at(place));
+        return new SubjectAdmin(client(place()));
+    }
+
+    /** Takes URLs, or {@link #BUILT_IN}. */
+    RegistryClient client(String place) {
+        return place.equals(BUILT_IN) ? new RegistryClient(call.client()) : at(place);
     }
 
     /** Takes URLs, or {@link #BUILT_IN}. */

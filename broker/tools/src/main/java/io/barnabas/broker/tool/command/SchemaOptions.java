@@ -48,9 +48,12 @@ final class SchemaOptions {
 
     /**
      * Whether only the client file names the registry. Applications share such files with scripts that cannot reach it,
-     * so its silence is no obstacle.
+     * so its silence is no obstacle. Once it has answered, even with a refusal, it counts like any other.
      */
     private final boolean isOptional;
+
+    /** Decided once, so that no command converts only a part of its records. */
+    private Optional<Boolean> isSilent = Optional.empty();
 
     /** Turns JSON into the bytes of a key or value. */
     interface PartEncoder {
@@ -82,6 +85,15 @@ final class SchemaOptions {
         } catch (SchemaException invalidUrl) {
             return Optional.empty();
         }
+    }
+
+    /** Whether the command goes on without the client file's registry. */
+    private boolean isSilent(String subject) {
+        if (isSilent.isEmpty()) {
+            isSilent = Optional.of(isOptional
+                    && (registry.isEmpty() || choice.client(choice.place()).isSilentOn(subject)));
+        }
+        return isSilent.get();
     }
 
     /** The option that decodes a record with a schema id. */
@@ -185,12 +197,12 @@ final class SchemaOptions {
                 RecordPart.KEY, subject(topic, RecordPart.KEY), RecordPart.VALUE, subject(topic, RecordPart.VALUE));
         var unanswered = EnumSet.noneOf(RecordPart.class);
         return (record, part) -> SchemaFrame.of(record, part).flatMap(frame -> {
-            var presence = unanswered.contains(part) ? SubjectPresence.UNKNOWN : presence(subjects.get(part));
-            if (isOptional && presence == SubjectPresence.UNKNOWN && unanswered.add(part)) {
+            var subject = subjects.get(part);
+            if (isSilent(subject) && unanswered.add(part)) {
                 say("Warning: The " + part.word() + "s are not decoded, because " + FILES_REGISTRY
-                        + " does not say whether it" + " has the subject " + subjects.get(part) + ".");
+                        + " does not say whether it has the subject " + subject + ".");
             }
-            boolean isRaw = presence == SubjectPresence.MISSING || unanswered.contains(part);
+            boolean isRaw = isSilent(subject) || presence(subject) == SubjectPresence.MISSING;
             return (isRaw ? RecordDecoder.WITHOUT_REGISTRY : byId).decode(record, part);
         });
     }
@@ -237,7 +249,7 @@ final class SchemaOptions {
     /** The subject of this part, if the registry has it. */
     Optional<String> expectedSubject(String topic, RecordPart part) {
         var subject = subject(topic, part);
-        return registry.filter(known -> SubjectPresence.of(known, subject) == SubjectPresence.PRESENT)
+        return registry.filter(known -> !isSilent(subject) && presence(subject) == SubjectPresence.PRESENT)
                 .map(known -> subject);
     }
 
@@ -252,7 +264,7 @@ final class SchemaOptions {
     Optional<PartEncoder> valueEncoder(String topic) throws IOException {
         requireOptionsOfValues();
         var subject = subject(topic, RecordPart.VALUE);
-        if (registry.isEmpty() || (isOptional && presence(subject) == SubjectPresence.UNKNOWN)) {
+        if (registry.isEmpty() || isSilent(subject)) {
             checkWithoutId(subject);
             return ofFile().map(codec -> codec::encode);
         }
@@ -260,16 +272,18 @@ final class SchemaOptions {
             throw new IllegalArgumentException("Take the schema either from --" + REGISTRY + " or from a file.");
         }
         return isImplied
-                ? ifSubjectExists(subject)
+                ? ifSubjectExists(subject, RecordPart.VALUE)
                 : Optional.of(ofSubject(subject, call.value(MESSAGE).orElse(null)));
     }
 
-    /** Plain text would break the topic's consumers, so a registry that does not answer is an obstacle. */
-    private Optional<PartEncoder> ifSubjectExists(String subject) throws IOException {
-        var otherwise = " --" + REGISTRY + " " + RegistryChoice.NONE + " writes the lines as they are.";
+    /** Plain text would break the topic's consumers, so only the registry's word that the subject is missing allows it. */
+    private Optional<PartEncoder> ifSubjectExists(String subject, RecordPart part) throws IOException {
+        var otherwise = part == RecordPart.KEY
+                ? " --" + rawOption(part) + " writes the keys as they are."
+                : " --" + REGISTRY + " " + RegistryChoice.NONE + " writes the lines as they are.";
         try {
             var encoder = ofSubject(subject, null);
-            say("The values are encoded with the subject " + subject + "." + otherwise);
+            say("The " + part.word() + "s are encoded with the subject " + subject + "." + otherwise);
             return Optional.of(encoder);
         } catch (SchemaException e) {
             if (e.isMissing()) {
@@ -280,7 +294,7 @@ final class SchemaOptions {
     }
 
     /** Empty if the keys stay as they are. */
-    Optional<PartEncoder> keyEncoder(String topic, boolean hasKeys) {
+    Optional<PartEncoder> keyEncoder(String topic, boolean hasKeys) throws IOException {
         var raw = rawOption(RecordPart.KEY);
         require(KEY_SUBJECT, registry.isPresent(), REGISTRY);
         require(KEY_SUBJECT, hasKeys, "key-separator");
@@ -290,10 +304,8 @@ final class SchemaOptions {
         if (call.has(KEY_SUBJECT) || !hasKeys || call.has(raw)) {
             return call.value(KEY_SUBJECT).map(subject -> ofSubject(subject, null));
         }
-        return expectedSubject(topic, RecordPart.KEY).map(subject -> {
-            say("The keys are encoded with the subject " + subject + ". --" + raw + " writes them as they are.");
-            return ofSubject(subject, null);
-        });
+        var subject = subject(topic, RecordPart.KEY);
+        return registry.isEmpty() || isSilent(subject) ? Optional.empty() : ifSubjectExists(subject, RecordPart.KEY);
     }
 
     /** Warns if the client file's registry may expect a schema id, which the values will not have. */
@@ -304,15 +316,23 @@ final class SchemaOptions {
         var presence = isOptional ? SubjectPresence.UNKNOWN : presenceAt(choice.place(), subject);
         if (isOptional
                 && RegistryClient.isBuiltInUsed(call.client())
-                && presenceAt(RegistryChoice.BUILT_IN, subject) == SubjectPresence.PRESENT) {
-            throw new IOException("The built-in registry has the subject " + Table.visible(subject) + ", and "
-                    + FILES_REGISTRY + " does not answer. Give --" + REGISTRY + " " + RegistryChoice.BUILT_IN + ", or "
-                    + RegistryChoice.NONE + " to write the lines as they are.");
+                && !choice.client(RegistryChoice.BUILT_IN).isSilentOn(subject)) {
+            requireMissingInBuiltIn(subject);
         }
         if (presence != SubjectPresence.MISSING) {
             say("Warning: The values are written " + (isOptional ? "as plain text" : "without a schema id")
                     + ", although " + FILES_REGISTRY + (presence == SubjectPresence.PRESENT ? " has" : " may have")
                     + " the subject " + subject + ".");
+        }
+    }
+
+    private void requireMissingInBuiltIn(String subject) throws IOException {
+        var presence = presenceAt(RegistryChoice.BUILT_IN, subject);
+        if (presence != SubjectPresence.MISSING) {
+            throw new IOException("The built-in registry " + (presence == SubjectPresence.PRESENT ? "has" : "may have")
+                    + " the subject " + Table.visible(subject) + ", and " + FILES_REGISTRY + " does not answer. Give --"
+                    + REGISTRY + " " + RegistryChoice.BUILT_IN + ", or " + RegistryChoice.NONE
+                    + " to write the lines as they are.");
         }
     }
 
