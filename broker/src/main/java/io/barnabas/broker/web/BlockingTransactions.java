@@ -15,6 +15,7 @@ import io.barnabas.broker.client.admin.OpenTransactionListing;
 import io.barnabas.broker.client.admin.TransactionAdmin;
 import io.barnabas.broker.client.admin.UnfinishedTransaction;
 import io.barnabas.broker.client.doctor.Remedy;
+import io.barnabas.broker.text.ShellSyntax;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
@@ -61,13 +62,7 @@ final class BlockingTransactions {
                                     "offset",
                                     first.getValue().toString()))
                             .toList());
-            answer.put(
-                    "remedy",
-                    Answer.of(
-                            "advice",
-                            remedy.advice(),
-                            "command",
-                            remedy.command(clusterOptions).orElse(null)));
+            answer.put("remedy", remedy.json(clusterOptions, ShellSyntax.ANY));
             return answer;
         }
     }

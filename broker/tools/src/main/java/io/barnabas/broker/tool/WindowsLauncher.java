@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.text.ShellSyntax;
 import io.barnabas.broker.tool.launch.BrokerJvm;
 import io.barnabas.broker.tool.launch.WindowsCommandLine;
 import io.barnabas.broker.tool.terminal.EscapingStream;
@@ -26,9 +27,10 @@ public final class WindowsLauncher {
         var home = Path.of(System.getProperty("barnabas.home")).normalize();
         System.setProperty("barnabas.home", home.toString());
         System.setProperty("barnabas.here", Path.of("").toAbsolutePath().toString());
-        var isWatched = Boolean.toString(EscapingStream.hasConsole());
-        System.setProperty("barnabas.progress", isWatched);
-        System.setProperty("barnabas.keyboard", isWatched);
+        boolean isWatched = EscapingStream.hasConsole();
+        System.setProperty("barnabas.progress", Boolean.toString(isWatched));
+        System.setProperty("barnabas.keyboard", isWatched ? "if-typed" : "false");
+        System.setProperty(ShellSyntax.PROPERTY, ShellSyntax.WINDOWS.name());
         // Only then does Java escape the quotes in an argument for another process.
         System.setProperty("jdk.lang.Process.allowAmbiguousCommands", "false");
         for (var option : BrokerJvm.words(System.getenv().getOrDefault("KAFKA_OPTS", ""))) {

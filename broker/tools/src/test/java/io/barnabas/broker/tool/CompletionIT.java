@@ -1,17 +1,14 @@
 package io.barnabas.broker.tool;
 
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.tool.command.Commands;
-import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.harness.PseudoTerminal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Presses Tab in an interactive bash. */
+/** Presses Tab in bash, zsh and PowerShell. */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class CompletionIT {
@@ -40,6 +38,7 @@ class CompletionIT {
         broker = TestBroker.start(dir.resolve("data"), Map.of("schema.registry.listeners", "http://127.0.0.1:0"));
         run("topic", "create", "orders");
         run("group", "reset", ODD_GROUP, "orders", "--to", "end", "--yes");
+        run("group", "reset", "plain (it's); café", "orders", "--to", "end", "--yes");
         run("schema", "register", "orders-value=" + Files.writeString(dir.resolve("text.avsc"), "\"string\""));
         var profiles = Files.createDirectories(dir.resolve("barnabas/profiles"));
         Files.writeString(profiles.resolve("prod.properties"), "bootstrap.servers=" + broker.bootstrapServers());
@@ -52,19 +51,11 @@ class CompletionIT {
     }
 
     private static void run(String... words) {
-        var line = new ArrayList<>(List.of(words));
-        line.addAll(List.of("--server", broker.bootstrapServers()));
-        assertEquals(0, Commands.run(line, new Streams(InputStream.nullInputStream(), System.out, System.err, false)));
+        Distribution.succeed(broker, words);
     }
 
-    /** Types the lines, and returns the arguments that the command has got from each, with "|" behind every one. */
-    private static List<String> type(String server, String... lines) throws Exception {
-        Files.deleteIfExists(dir.resolve("got"));
-        Files.writeString(dir.resolve("keys"), """
-                source <("$PROGRAM" completion bash)
-                barnabas() { printf '%s|' "$@" >> got; echo >> got; }
-                """ + String.join("\n", lines) + "\nexit\n");
-        var environment = Map.of(
+    private static Map<String, String> environment(String server) {
+        return Map.of(
                 "PROGRAM",
                 Distribution.BIN.resolve("barnabas").toString(),
                 "BARNABAS_SERVER",
@@ -77,8 +68,18 @@ class CompletionIT {
                 "/dev/null",
                 "TERM",
                 "dumb");
+    }
+
+    /** Types the lines, and returns the arguments that the command has got from each, with "|" behind every one. */
+    private static List<String> type(String server, String... lines) throws Exception {
+        Files.deleteIfExists(dir.resolve("got"));
+        Files.writeString(dir.resolve("keys"), """
+                source <("$PROGRAM" completion bash)
+                barnabas() { printf '%s|' "$@" >> got; echo >> got; }
+                """ + String.join("\n", lines) + "\nexit\n");
         // In a session of its own, bash leaves the terminal of the build alone.
-        var answer = Distribution.run(dir, environment, List.of("sh", "-c", "exec setsid -w bash --norc -i < keys"));
+        var answer =
+                Distribution.run(dir, environment(server), List.of("sh", "-c", "exec setsid -w bash --norc -i < keys"));
         assertEquals(0, answer.code(), answer::text);
         return Files.readAllLines(dir.resolve("got"));
     }
@@ -119,6 +120,70 @@ class CompletionIT {
                         "barnabas consume --profile p\tord\t",
                         "barnabas acl list --on x --profile=p\t",
                         "barnabas consume ord" + afterCursor + cursorBack + "\t"));
+        assertFalse(Files.exists(dir.resolve("planted")));
+    }
+
+    @Test
+    void zshCompletesTooAndKeepsItsOtherCompletions() throws Exception {
+        assumeTrue(PseudoTerminal.isPossible() && Distribution.isInstalled("zsh"), "zsh is missing");
+        Files.writeString(dir.resolve(".zshrc"), """
+                autoload -U compinit; compinit -u
+                _other() { compadd kept }; compdef _other other
+                source <("$PROGRAM" completion)
+                barnabas other() { printf '%s|' "$@" >> got-zsh; echo >> got-zsh; }
+                # Keys that are typed ahead must not be edited by the terminal.
+                stty -icanon; PS1='ready> '
+                """);
+        var zsh = Distribution.process(dir, environment(broker.bootstrapServers()), List.of("zsh", "--no-globalrcs"));
+        try (var terminal = new PseudoTerminal(zsh)) {
+            terminal.await("ready>");
+            terminal.type("""
+                    other k\t
+                    barnabas config set topic orders retention.m\t1
+                    barnabas group describe od\t
+                    barnabas group describe 'od\t
+                    barnabas group describe "od\t
+                    barnabas schema register a=text.av\t
+                    exit
+                    """);
+            terminal.awaitExit();
+
+            var group = "group|describe|" + ODD_GROUP + "|";
+            assertEquals(
+                    List.of(
+                            "kept|",
+                            "config|set|topic|orders|retention.ms=1|",
+                            group,
+                            group,
+                            group,
+                            "schema|register|a=text.avsc|"),
+                    Files.readAllLines(dir.resolve("got-zsh")),
+                    terminal.screen());
+        }
+        assertFalse(Files.exists(dir.resolve("planted")));
+    }
+
+    @Test
+    void powerShellOffersTheNamesThatItCanQuote() throws Exception {
+        assumeTrue(Distribution.isInstalled("pwsh"), "PowerShell is missing");
+        Files.writeString(dir.resolve("tab.ps1"), """
+                & $env:PROGRAM completion powershell | Out-String | Invoke-Expression
+                function tab($line, $behind) {
+                  (TabExpansion2 ($line + $behind) $line.Length).CompletionMatches.CompletionText -join '|' >> got-pwsh
+                }
+                tab 'barnabas.cmd group describe ' ' --profile prod'
+                tab 'bin/barnabas.cmd consume --profile "prod" ''ord'
+                tab 'barnabas consume text.av'
+                tab 'barnabas adopt text.av'
+                """);
+
+        var answer = Distribution.run(dir, environment("127.0.0.1:1"), List.of("pwsh", "-NoProfile", "./tab.ps1"));
+
+        assertEquals(0, answer.code(), answer::text);
+        assertEquals(
+                List.of("\"plain (it's); café\"", "orders", "", "./text.avsc"),
+                Files.readAllLines(dir.resolve("got-pwsh")),
+                answer.text());
         assertFalse(Files.exists(dir.resolve("planted")));
     }
 

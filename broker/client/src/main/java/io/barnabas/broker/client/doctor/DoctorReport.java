@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.text.ShellSyntax;
+
 /**
  * The result of an examination.
  *
@@ -25,15 +27,19 @@ public record DoctorReport(
      *
      * @param clusterOptions the unquoted options with which the commands of remedies choose the cluster
      */
-    public Map<String, Object> json(List<String> clusterOptions) {
+    public Map<String, Object> json(List<String> clusterOptions, ShellSyntax shell) {
         var json = new LinkedHashMap<String, Object>();
         json.put("clusterId", cluster.clusterId());
         json.put(
                 "findings",
-                findings.stream().map(finding -> finding.json(clusterOptions)).toList());
+                findings.stream()
+                        .map(finding -> finding.json(clusterOptions, shell))
+                        .toList());
         json.put(
                 "muted",
-                muted.stream().map(finding -> finding.json(clusterOptions)).toList());
+                muted.stream()
+                        .map(finding -> finding.json(clusterOptions, shell))
+                        .toList());
         json.put("unchecked", unchecked.stream().map(Unchecked::json).toList());
         return json;
     }

@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.text.ShellSyntax;
+
 /**
  * One thing that is wrong with a cluster. Its texts may contain users' names, so whoever shows them escapes them.
  *
@@ -19,7 +21,7 @@ public record Finding(
         List<String> subjects,
         List<String> evidence,
         List<Remedy> remedies) {
-    Map<String, Object> json(List<String> clusterOptions) {
+    Map<String, Object> json(List<String> clusterOptions, ShellSyntax shell) {
         var json = new LinkedHashMap<String, Object>();
         json.put("kind", kind.id());
         json.put("severity", severity.id());
@@ -28,7 +30,9 @@ public record Finding(
         json.put("evidence", evidence);
         json.put(
                 "remedies",
-                remedies.stream().map(remedy -> remedy.json(clusterOptions)).toList());
+                remedies.stream()
+                        .map(remedy -> remedy.json(clusterOptions, shell))
+                        .toList());
         return json;
     }
 }

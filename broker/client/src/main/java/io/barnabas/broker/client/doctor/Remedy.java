@@ -5,10 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.text.ShellWords;
+import io.barnabas.broker.text.ShellSyntax;
 import io.barnabas.broker.text.Table;
 
 /**
@@ -50,30 +49,39 @@ public record Remedy(String advice, List<String> words) {
     }
 
     /**
-     * The line to paste into a shell.
+     * The line to paste into the shell of this program's launcher.
      *
      * @param clusterOptions the unquoted options that choose the cluster
      */
     public Optional<String> command(List<String> clusterOptions) {
-        return words.isEmpty() ? Optional.empty() : Optional.of(line(words, clusterOptions));
+        return command(clusterOptions, ShellSyntax.ofLauncher());
     }
 
-    /** Like {@link #command}, for any arguments of {@code barnabas}. */
-    public static String line(List<String> words, List<String> clusterOptions) {
+    private Optional<String> command(List<String> clusterOptions, ShellSyntax shell) {
         var all = new ArrayList<>(words);
         // A name that begins with a dash follows "--", and no option can come after that.
         all.addAll(words.contains("--") ? words.indexOf("--") : words.size(), clusterOptions);
-        return all.stream().map(Remedy::quote).collect(Collectors.joining(" ", "barnabas ", ""));
+        var quoted = all.stream().flatMap(word -> quote(word, shell).stream()).toList();
+        return words.isEmpty() || quoted.size() < all.size()
+                ? Optional.empty()
+                : Optional.of("barnabas " + String.join(" ", quoted));
     }
 
-    private static String quote(String word) {
-        return word.matches("[\\w.-]+=[\\w.,-]*") ? word : ShellWords.quote(word);
+    private static Optional<String> quote(String word, ShellSyntax shell) {
+        return shell == ShellSyntax.POSIX && word.matches("[\\w.-]+=[\\w.,-]*") ? Optional.of(word) : shell.quote(word);
     }
 
-    Map<String, Object> json(List<String> clusterOptions) {
+    /** The advice, which also says why a command is missing. */
+    public String advice(List<String> clusterOptions, ShellSyntax shell) {
+        return words.isEmpty() || command(clusterOptions, shell).isPresent()
+                ? advice
+                : advice + " (The command is left out, because a name in it cannot be quoted for every shell.)";
+    }
+
+    public Map<String, Object> json(List<String> clusterOptions, ShellSyntax shell) {
         var json = new LinkedHashMap<String, Object>();
-        json.put("advice", advice);
-        json.put("command", command(clusterOptions).orElse(null));
+        json.put("advice", advice(clusterOptions, shell));
+        json.put("command", command(clusterOptions, shell).orElse(null));
         return json;
     }
 }

@@ -27,6 +27,7 @@ import io.barnabas.broker.client.doctor.DoctorReport;
 import io.barnabas.broker.client.doctor.Finding;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.client.doctor.PartitionFacts;
+import io.barnabas.broker.text.ShellSyntax;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -62,7 +63,8 @@ public final class BundleContents {
         client = patient.bounded(ANSWER_MS, patient.clock().deadlineIn(DEADLINE_MS), node -> !answering.contains(node));
         var findings = report.findings().stream().map(BundleContents::shareable).toList();
         var muted = report.muted().stream().map(BundleContents::shareable).toList();
-        add("findings", () -> new DoctorReport(cluster, findings, muted, report.unchecked()).json(List.of()));
+        add("findings", () -> new DoctorReport(cluster, findings, muted, report.unchecked())
+                .json(List.of(), ShellSyntax.ofLauncher()));
         add("brokers", this::brokers);
         add("partitions", this::partitions);
         add(

@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.tool.balance.MoveOptions;
 import io.barnabas.broker.tool.launch.CommandArguments;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
@@ -105,9 +107,11 @@ public final class ClusterCall {
         return new LocalCluster(invocation.dataDirectory(options.value("--data"), "cluster"));
     }
 
-    /** The words with which the user has chosen the cluster, for a command that is printed. They are not quoted. */
-    List<String> clusterOptions() {
-        return ClusterOptions.of(options).words();
+    /** The words with which the user has chosen the cluster, for the end of a command that is printed. */
+    String quotedClusterOptions() {
+        return ClusterOptions.of(options).words().stream()
+                .map(word -> " " + ShellWords.quote(word))
+                .collect(Collectors.joining());
     }
 
     ClusterChoice choice() {

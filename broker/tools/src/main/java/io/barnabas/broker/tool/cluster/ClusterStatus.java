@@ -19,7 +19,6 @@ import io.barnabas.broker.client.connection.ClientClock;
 import io.barnabas.broker.client.doctor.Doctor;
 import io.barnabas.broker.client.doctor.FindingKind;
 import io.barnabas.broker.client.doctor.MirrorFindings;
-import io.barnabas.broker.client.doctor.Remedy;
 import io.barnabas.broker.client.doctor.Severity;
 import io.barnabas.broker.client.fault.FaultAdmin;
 import io.barnabas.broker.text.Table;
@@ -76,7 +75,7 @@ public record ClusterStatus(
             findings.forEach(report::note);
         }
         if (node.isEmpty() && !report.isJson() && (code != 0 || !findings.isEmpty())) {
-            report.note("\"" + Remedy.line(List.of("doctor"), call.clusterOptions()) + "\" shows causes and remedies.");
+            report.note("\"barnabas doctor" + call.quotedClusterOptions() + "\" shows causes and remedies.");
         }
         return code;
     }

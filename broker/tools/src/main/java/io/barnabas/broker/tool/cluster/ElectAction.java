@@ -12,7 +12,6 @@ import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.admin.PartitionLeaders;
 import io.barnabas.broker.client.admin.TopicAdmin;
 import io.barnabas.broker.client.doctor.LockedOutVoters;
-import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.TopicPartition;
@@ -58,9 +57,8 @@ public final class ElectAction {
         } else {
             carryOut(chosen, call);
         }
-        var where = call.clusterOptions().stream().map(word -> " " + ShellWords.quote(word));
         lockedOut.sentences().forEach(report::note);
-        LeaderlessPartition.advice(others, lockedOut, where.collect(Collectors.joining()))
+        LeaderlessPartition.advice(others, lockedOut, call.quotedClusterOptions())
                 .forEach(report::note);
         return others.isEmpty() ? 0 : SOME_LEFT;
     }

@@ -22,7 +22,6 @@ import io.barnabas.broker.tool.launch.BrokerSignals;
 import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.process.BrokerProcess;
-import io.barnabas.broker.tool.process.HostSystem;
 
 /** Starts and stops the nodes of a cluster on this machine. */
 final class NodeProcesses {
@@ -242,10 +241,7 @@ final class NodeProcesses {
     }
 
     static String shellWord(Path path) {
-        // cmd knows only double quotes, between which PowerShell would act on some other characters.
-        return HostSystem.IS_WINDOWS && path.toString().matches("[^$`%]*")
-                ? "\"" + path + "\""
-                : ShellWords.quote(path.toString());
+        return ShellWords.quote(path.toString());
     }
 
     private void end(String signal, Optional<Integer> node) throws IOException, InterruptedException {

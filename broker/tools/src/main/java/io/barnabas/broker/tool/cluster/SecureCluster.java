@@ -19,6 +19,7 @@ import io.barnabas.broker.client.connection.HostPort;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;
+import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
 import io.barnabas.broker.tool.security.SecretFiles;
@@ -198,7 +199,7 @@ record SecureCluster(LocalCluster cluster) {
 
     /** What to type next. It has no secret, because it may end up in the log of a build. */
     String nextSteps(boolean isNew) {
-        var export = "export " + ClientFile.VARIABLE + "=" + NodeProcesses.shellWord(cluster.adminFile());
+        var export = ShellWords.export(ClientFile.VARIABLE, cluster.adminFile().toString());
         if (!isNew) {
             return "To work as " + ADMIN + ": " + export + "\n";
         }

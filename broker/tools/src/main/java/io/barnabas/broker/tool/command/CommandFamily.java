@@ -47,7 +47,7 @@ enum CommandFamily {
     BUILD(Heading.INSTALLATION, "builds the broker from its sources"),
     IMAGE(Heading.INSTALLATION, "builds a container image"),
     VERSION(Heading.INSTALLATION, "prints the version"),
-    COMPLETION(Heading.INSTALLATION, "prints a completion script for bash and zsh"),
+    COMPLETION(Heading.INSTALLATION, "prints a completion script for bash, zsh and PowerShell"),
     HELP(Heading.INSTALLATION, "explains a command"),
 
     KAFKA_SERVER_START(Heading.SCRIPTS, "starts a broker"),

@@ -10,6 +10,7 @@ import io.barnabas.broker.client.doctor.Doctor;
 import io.barnabas.broker.client.doctor.DoctorReport;
 import io.barnabas.broker.client.doctor.FindingPattern;
 import io.barnabas.broker.text.Json;
+import io.barnabas.broker.text.ShellSyntax;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.bundle.BundleContents;
 import io.barnabas.broker.tool.bundle.BundleFile;
@@ -49,7 +50,7 @@ final class DoctorCommand {
         var clusterOptions = clusterOptions(call);
         if (call.wantsJson()) {
             var json = new StringBuilder();
-            Json.write(report.json(clusterOptions), json);
+            Json.write(report.json(clusterOptions, ShellSyntax.ofLauncher()), json);
             call.out().println(json);
         } else {
             lines(report, clusterOptions).forEach(line -> call.out().println(Table.visible(line)));
@@ -92,7 +93,7 @@ final class DoctorCommand {
             lines.add(finding.severity() + " " + finding.kind().id() + ": " + finding.summary());
             finding.evidence().forEach(sentence -> lines.add("  " + sentence));
             for (var remedy : finding.remedies()) {
-                lines.add("  Remedy: " + remedy.advice());
+                lines.add("  Remedy: " + remedy.advice(clusterOptions, ShellSyntax.ofLauncher()));
                 remedy.command(clusterOptions).ifPresent(command -> lines.add("    " + pastable(command)));
             }
             lines.add("");

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.connection.Addresses;
 import io.barnabas.broker.client.connection.HostPort;
+import io.barnabas.broker.text.ShellWords;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.cluster.ClusterChoice;
 import io.barnabas.broker.tool.security.ClientFile;
@@ -95,7 +96,8 @@ final class ProfileCommands {
         profiles.save(name, written, typed.server().map(given -> withPorts), here);
         call.out().println("Saved the profile " + name + " for " + withPorts + " in " + profiles.file(name) + ".");
         call.out()
-                .println("Use it with --profile " + name + ", or with: export " + ClientProfiles.VARIABLE + "=" + name);
+                .println("Use it with --profile " + name + ", or with: "
+                        + ShellWords.export(ClientProfiles.VARIABLE, name));
     }
 
     private static void remove(Call call) throws IOException {
