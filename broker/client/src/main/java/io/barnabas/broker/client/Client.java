@@ -190,7 +190,9 @@ public final class Client implements AutoCloseable {
 
     /** Shares the check of new connections with other clients, and returns this one. Call this before the first request. */
     public Client useClusterCheck(ClusterCheck check) {
-        network().clusterCheck(check);
+        if (channel instanceof SocketClusterChannel sockets) {
+            sockets.network().clusterCheck(check);
+        }
         return this;
     }
 
@@ -203,7 +205,9 @@ public final class Client implements AutoCloseable {
 
     /** Lets the first call fail if the bootstrap addresses lead to different clusters, and returns this client. */
     public Client compareBootstrap() {
-        nodes().compareBootstrap(responseMs() / COMPARING_PART);
+        if (channel instanceof SocketClusterChannel sockets) {
+            sockets.nodes().compareBootstrap(responseMs() / COMPARING_PART);
+        }
         return this;
     }
 
