@@ -97,9 +97,7 @@ record ConnectionPipeline(
         } else if (naming != null) {
             pipeline.addLast(naming);
         }
-        var halfClosure =
-                new HalfClosure(connection, responses, () -> frames.hasWaitingBytes() || !takesMore.getAsBoolean());
-        pipeline.addLast(halfClosure, decoder, responses);
+        pipeline.addLast(new HalfClosure(connection, frames, responses, takesMore), decoder, responses);
     }
 
     /** A connection has at most one of the gates. */

@@ -177,6 +177,11 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         }
     }
 
+    /** Whether this connection is among those that together have read more than they may keep. */
+    boolean keepsTooMuch() {
+        return unreadBytes > 0 && memory.unread().isFull();
+    }
+
     boolean hasWaitingBytes() {
         return !waiting.isEmpty();
     }

@@ -20,14 +20,16 @@ final class HalfClosure extends ChannelInboundHandlerAdapter {
     private static final long MAX_STALL_MS = 5_000;
 
     private final Connection connection;
+    private final FrameDecoder frames;
     private final ResponseSequencer responses;
-    private final BooleanSupplier hasHeldRequests;
+    private final BooleanSupplier takesMore;
 
-    /** @param hasHeldRequests whether a request has arrived that the sequencer does not know yet */
-    HalfClosure(Connection connection, ResponseSequencer responses, BooleanSupplier hasHeldRequests) {
+    /** @param takesMore false while a gate may hold a request that the sequencer does not know yet */
+    HalfClosure(Connection connection, FrameDecoder frames, ResponseSequencer responses, BooleanSupplier takesMore) {
         this.connection = connection;
+        this.frames = frames;
         this.responses = responses;
-        this.hasHeldRequests = hasHeldRequests;
+        this.takesMore = takesMore;
     }
 
     @Override
@@ -52,16 +54,24 @@ final class HalfClosure extends ChannelInboundHandlerAdapter {
             return;
         }
         long finished = responses.finishedRequests();
-        // A client that does not take its responses has the same limits as on an open connection.
+        // A client may take its responses as slowly as on an open connection.
         boolean hasStalled = finished == finishedBefore && channel.isWritable();
-        if (responses.isIdle() && !hasHeldRequests.getAsBoolean()) {
+        if (responses.isIdle() && !frames.hasWaitingBytes() && takesMore.getAsBoolean()) {
             closeBehindResponses(context);
-        } else if (hasStalled && stalledMs >= MAX_STALL_MS) {
+        } else if (cannotWait() || (hasStalled && stalledMs >= MAX_STALL_MS)) {
             close(context);
         } else {
             long nextStalledMs = hasStalled ? stalledMs + CHECK_MS : 0;
             context.executor().schedule(() -> check(context, finished, nextStalledMs), CHECK_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /**
+     * At the pace of a quota, the requests would run after those of the client's successor, or be lost in a shutdown. And
+     * at the end of the input, epoll reads the whole socket, whatever memory is left.
+     */
+    private boolean cannotWait() {
+        return responses.isThrottled() || frames.keepsTooMuch();
     }
 
     private void closeBehindResponses(ChannelHandlerContext context) {

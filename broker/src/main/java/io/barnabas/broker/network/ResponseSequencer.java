@@ -140,8 +140,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         return finishedRequests;
     }
 
+    boolean isThrottled() {
+        return throttle != null && throttle.isPaused();
+    }
+
     private boolean mayBegin() {
-        return (throttle == null || !throttle.isPaused()) && context.channel().isWritable();
+        return !isThrottled() && context.channel().isWritable();
     }
 
     /** Not an event of the pipeline, because {@link LeftoverRequests} come after that has ended. */

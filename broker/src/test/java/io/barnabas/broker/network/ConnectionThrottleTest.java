@@ -130,6 +130,15 @@ class ConnectionThrottleTest {
         assertEquals(List.of(0), next.throttleTimes());
     }
 
+    /** Otherwise a shutdown would lose the appends, and the client's successor would overtake them. */
+    @Test
+    void nothingWaitsForTheQuotaOfAClientThatHasLeft() {
+        var client = connect("app").send(V3, produce(1_200, 0), produce(100, 0), produce(100, 0), heartbeat());
+        client.closeOutput();
+        assertEquals(3, appends.size());
+        assertFalse(client.isOpen());
+    }
+
     @Test
     void disconnectingLosesNoAppendUntilTheClientIsFarOverItsQuota() {
         connect("app").send(V3, produce(1_200, 0), produce(100, 0)).close();

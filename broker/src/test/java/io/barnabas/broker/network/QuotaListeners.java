@@ -38,6 +38,7 @@ import io.barnabas.protocol.wire.WireReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 
 /** The real pipelines of a node with quotas, without sockets and with a time that the test runs. */
 final class QuotaListeners implements AutoCloseable {
@@ -168,6 +169,12 @@ final class QuotaListeners implements AutoCloseable {
         /** Closes the transport, as a client does. The pipeline's own close would drop the bytes that wait. */
         void close() {
             channel.unsafe().close(channel.newPromise());
+            channel.runPendingTasks();
+        }
+
+        /** On a socket, that is all that the broker sees of a client that closes. */
+        void closeOutput() {
+            channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
             channel.runPendingTasks();
         }
     }

@@ -33,6 +33,7 @@ import io.barnabas.protocol.wire.ApiMessage;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,19 @@ class UserSharesTest {
             send(connect("greedy"), joined(heartbeat(WAITS, 0), heartbeat("g", 30_000)));
         }
         assertTrue(other.readsLittle());
+    }
+
+    /** At the end of the input, epoll reads all that the socket has, however little the decoder asks for. */
+    @Test
+    void halfClosedConnectionsKeepNoRequestsBeyondTheLimit() {
+        var behind = heartbeat("g", 30_000);
+        for (int i = 0; i < 20; i++) {
+            var channel = send(connect("greedy"), joined(heartbeat(WAITS, 0), behind, behind));
+            channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+            channel.runPendingTasks();
+            assertFalse(limits.memory().unread().isFull());
+        }
+        assertTrue(channels.get(0).isOpen());
     }
 
     @Test
