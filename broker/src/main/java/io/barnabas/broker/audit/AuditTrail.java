@@ -47,6 +47,7 @@ public final class AuditTrail implements AutoCloseable {
     private final AuditOutput output;
 
     private final LogRateLimit failedLogins;
+    private final LogRateLimit refusalsWithoutLogin;
     private final LogRateLimit refusals;
     private final LogRateLimit doubts;
     private final LogRateLimit routine;
@@ -67,6 +68,7 @@ public final class AuditTrail implements AutoCloseable {
         this.clock = clock;
         startedMs = clock.nowMs();
         failedLogins = new LogRateLimit(FEW_OF_ONE, FEW_OF_ALL, clock::nanoTime);
+        refusalsWithoutLogin = new LogRateLimit(FEW_OF_ONE, FEW_OF_ALL, clock::nanoTime);
         refusals = new LogRateLimit(FEW_OF_ONE, FEW_OF_ALL, clock::nanoTime);
         doubts = new LogRateLimit(MANY_OF_ONE, MANY_OF_ALL, clock::nanoTime);
         routine = new LogRateLimit(MANY_OF_ONE, MANY_OF_ALL, clock::nanoTime);
@@ -126,13 +128,17 @@ public final class AuditTrail implements AutoCloseable {
      */
     public void failedLogin(AuditActor actor, String reason) {
         var outcome = new AuditOutcome(AuditOutcome.AuditResult.REFUSED, null);
-        refusedWithoutLogin(
-                actor, new AuditedChange("Authenticate", null, null, outcome, () -> Map.of("reason", reason), false));
+        var change = new AuditedChange("Authenticate", null, null, outcome, () -> Map.of("reason", reason), false);
+        writeByAddress(failedLogins, actor, change);
     }
 
     /** Writes the line of what anybody can ask for, unless there are too many from the same address. */
     public void refusedWithoutLogin(AuditActor actor, AuditedChange change) {
-        if (isOn() && !tryWrite(failedLogins, AddressGroups.of(actor.address()), actor, change, QueueShare.BULK)) {
+        writeByAddress(refusalsWithoutLogin, actor, change);
+    }
+
+    private void writeByAddress(LogRateLimit limit, AuditActor actor, AuditedChange change) {
+        if (isOn() && !tryWrite(limit, AddressGroups.of(actor.address()), actor, change, QueueShare.BULK)) {
             omitted.increment();
         }
     }

@@ -110,6 +110,17 @@ class AuditTrailTest {
     }
 
     @Test
+    void refusalsOfTheWebUiHideNoFailedLogin() throws IOException {
+        for (int i = 0; i < 200; i++) {
+            trail.refusedWithoutLogin(actor(null), change("t", REFUSED, Map.of()));
+        }
+        assertEquals(100, lines.take().size());
+
+        trail.failedLogin(actor(null), "wrong");
+        assertEquals("Authenticate", lines.takeOne().get("action"));
+    }
+
+    @Test
     @Tag("slow")
     void otherUsersCannotUseUpTheLineOfAResetOrOfATimeout() throws IOException {
         var timeout = AuditOutcome.of(ErrorCode.REQUEST_TIMED_OUT);

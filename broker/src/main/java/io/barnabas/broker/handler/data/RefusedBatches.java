@@ -1,7 +1,9 @@
 package io.barnabas.broker.handler.data;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,6 +22,7 @@ final class RefusedBatches {
     /** An entry is needed only until the next requests of its connection have arrived. */
     private static final int MAX_ENTRIES = 10_000;
 
+    private static final Comparator<Map<?, ?>> BY_SIZE = Comparator.comparingInt(Map::size);
     private static final int RECORD_COUNT_AT = 57;
     private static final short FIRST_TOPIC_ID_VERSION = 13;
 
@@ -41,7 +44,10 @@ final class RefusedBatches {
 
     private record LastRefusal(int sequence, ErrorCode error) {}
 
-    private final Map<BatchStream, LastRefusal> refusals = new LinkedHashMap<>(16, 0.75f, true);
+    /** By principal, and the least recently used first. Anybody can fill the table by naming unknown topics. */
+    private final Map<String, Map<BatchStream, LastRefusal>> refusals = new HashMap<>();
+
+    private int entries;
 
     /** Remembers the refusal if the batch has a producer id, and will be sent again. */
     void add(RequestContext context, TopicIdPartition partition, ByteBuffer batch, ErrorCode error) {
@@ -52,18 +58,26 @@ final class RefusedBatches {
         }
         // An error about this batch would make a client give up the later ones, or split them.
         var ofLater = ErrorCategories.isTemporary(error) ? error : ErrorCode.REQUEST_TIMED_OUT;
-        synchronized (this) {
-            refusals.put(
-                    streamOf(context, partition, batch), new LastRefusal(ProduceChecks.baseSequence(batch), ofLater));
-            if (refusals.size() > MAX_ENTRIES) {
-                refusals.remove(refusals.keySet().iterator().next());
+        var refusal = new LastRefusal(ProduceChecks.baseSequence(batch), ofLater);
+        put(context.principal().text(), streamOf(context, partition, batch), refusal);
+    }
+
+    private synchronized void put(String principal, BatchStream stream, LastRefusal refusal) {
+        var own = refusals.computeIfAbsent(principal, first -> new LinkedHashMap<>(16, 0.75f, true));
+        if (own.put(stream, refusal) == null && ++entries > MAX_ENTRIES) {
+            var most = Collections.max(refusals.entrySet(), Map.Entry.comparingByValue(BY_SIZE));
+            var streams = most.getValue().keySet();
+            streams.remove(streams.iterator().next());
+            entries--;
+            if (streams.isEmpty()) {
+                refusals.remove(most.getKey());
             }
         }
     }
 
     private static boolean isSentAgain(ByteBuffer batch, ErrorCode error) {
         return switch (error) {
-            // The Java client splits it.
+            // A client may split it.
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> batch.getInt(batch.position() + RECORD_COUNT_AT) > 1;
             case CORRUPT_MESSAGE, CONCURRENT_TRANSACTIONS, THROTTLING_QUOTA_EXCEEDED -> true;
             default -> ErrorCategories.isTemporary(error);
@@ -75,7 +89,8 @@ final class RefusedBatches {
      * batch, so one that does not follow the last refused one overtakes nothing.
      */
     synchronized ErrorCode errorBefore(RequestContext context, TopicIdPartition partition, ByteBuffer batch) {
-        var last = refusals.isEmpty() ? null : refusals.get(streamOf(context, partition, batch));
+        var own = entries == 0 ? null : refusals.get(context.principal().text());
+        var last = own == null ? null : own.get(streamOf(context, partition, batch));
         // Sequence numbers wrap to 0.
         int ahead = last == null ? 0 : (ProduceChecks.baseSequence(batch) - last.sequence()) & Integer.MAX_VALUE;
         return ahead > 0 && ahead < Integer.MAX_VALUE / 2 ? last.error() : ErrorCode.NONE;
