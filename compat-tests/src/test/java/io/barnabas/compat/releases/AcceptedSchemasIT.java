@@ -42,6 +42,8 @@ class AcceptedSchemasIT {
     /** What a node takes in a container of 512 MiB. */
     private static final String HEAP = "-Xmx179m";
 
+    private static final String DESCRIPTOR = "as a descriptor";
+    private static final int SCHEMA_NOT_FOUND = 40403;
     private static final int INVALID_SCHEMA = 42201;
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final List<String> ROUTES = List.of("", "?normalize=true", "/versions", "/versions?normalize=true");
@@ -65,16 +67,8 @@ class AcceptedSchemasIT {
 
     @Test
     void eachIsFoundInEachForm(@TempDir(factory = RoomyFolder.class) Path folder) throws Exception {
-        try (var node = ChildBroker.unformatted(
-                        Product.BARNABAS,
-                        folder,
-                        List.of(Role.BOTH),
-                        Map.of("offsets.topic.replication.factor", "1"),
-                        List.of(HEAP))
-                .get(0)) {
-            RegistryCalls.turnOn(node);
-            Released.FIFTH.installOn(node);
-            node.start();
+        try (var node = nodeIn(folder)) {
+            start(node, Released.FIFTH);
             var registry = new RegistryCalls(node);
             registry.succeed("PUT", "/config", Map.of("compatibility", "NONE"));
             var accepted = new ArrayList<AcceptedSchema>();
@@ -82,9 +76,7 @@ class AcceptedSchemasIT {
                 accept(registry, schema).ifPresent(accepted::add);
             }
             assertTrue(accepted.stream().map(AcceptedSchema::schema).toList().containsAll(largest()));
-            node.stop();
-            node.install(Build.in(Build.SOURCES).distribution());
-            node.start();
+            upgrade(node);
             fill(registry);
 
             var missed = new ArrayList<String>();
@@ -94,6 +86,43 @@ class AcceptedSchemasIT {
 
             assertEquals("", String.join("\n", missed));
         }
+    }
+
+    /** Release 0.6.0 admitted schemas by an estimate of its own. This one is just below its limit. */
+    @Test
+    void soIsTheLargestTextOfTheLastRelease(@TempDir(factory = RoomyFolder.class) Path folder) throws Exception {
+        var message = repeated("message M#{%s}", 10, "map<string,string> f#=#;", "");
+        var maps = new SubjectSchema("maps", PROTOBUF, repeated("syntax='proto3';%s", 730, message, ""));
+        try (var node = nodeIn(folder)) {
+            start(node, Released.SIXTH);
+            var registry = new RegistryCalls(node);
+            int id = send(registry, maps, "/versions", maps.text())
+                    .required("id")
+                    .asInt();
+            upgrade(node);
+            fill(registry);
+
+            var accepted = new AcceptedSchema(maps, id, Map.of("as registered", maps.text()));
+            assertEquals(List.of(), missesOf(registry, accepted));
+        }
+    }
+
+    private static ChildBroker nodeIn(Path folder) throws Exception {
+        var settings = Map.of("offsets.topic.replication.factor", "1");
+        return ChildBroker.unformatted(Product.BARNABAS, folder, List.of(Role.BOTH), settings, List.of(HEAP))
+                .get(0);
+    }
+
+    private static void start(ChildBroker node, Released release) throws Exception {
+        RegistryCalls.turnOn(node);
+        release.installOn(node);
+        node.start();
+    }
+
+    private static void upgrade(ChildBroker node) throws Exception {
+        node.stop();
+        node.install(Build.in(Build.SOURCES).distribution());
+        node.start();
     }
 
     /** Empty if the release takes the schema for invalid, as it does with a few texts of Confluent's registry. */
@@ -107,7 +136,7 @@ class AcceptedSchemasIT {
         forms.put("reformatted", schema.text().replaceFirst("[{;]", "$0\n  "));
         if (schema.type() == PROTOBUF) {
             var stored = registry.get(schema.route() + "/versions/latest?format=serialized");
-            forms.put("as a descriptor", stored.required("schema").asText());
+            forms.put(DESCRIPTOR, stored.required("schema").asText());
         }
         return Optional.of(new AcceptedSchema(schema, answer.required("id").asInt(), forms));
     }
@@ -132,13 +161,19 @@ class AcceptedSchemasIT {
 
     private static List<String> missesOf(RegistryCalls registry, AcceptedSchema accepted) throws Exception {
         var schema = accepted.schema();
-        // A client that normalizes counts other paths than this text has, so its registration rightly adds a version.
-        var routes = schema.subject().matches("own.mapfirst.*") ? ROUTES.subList(0, ROUTES.size() - 1) : ROUTES;
+        // These texts declare the entry of a map before other messages. A client that normalizes does not count it, and
+        // would write wrong paths with their id. So it adds a version, and only what the release has found is found.
+        boolean hasOtherPaths = schema.subject().matches("own.mapfirst.*");
+        var routes = hasOtherPaths ? ROUTES.subList(0, ROUTES.size() - 1) : ROUTES;
         var missed = new ArrayList<String>();
         for (var form : accepted.forms().entrySet()) {
             for (var route : routes) {
                 var answer = send(registry, schema, route, form.getValue());
-                if (answer.path("id").asInt() != accepted.id()) {
+                if (hasOtherPaths
+                        && route.contains("normalize")
+                        && form.getKey().equals(DESCRIPTOR)) {
+                    assertEquals(SCHEMA_NOT_FOUND, answer.path("error_code").asInt(), answer::toString);
+                } else if (answer.path("id").asInt() != accepted.id()) {
                     missed.add(schema.subject() + route + " " + form.getKey() + ": "
                             + answer.path("message").asText("the id " + answer.path("id")));
                 }

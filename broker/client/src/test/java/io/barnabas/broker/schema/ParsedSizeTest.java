@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.UnknownFieldSet;
@@ -115,6 +116,23 @@ class ParsedSizeTest {
             assertTrue(SchemaLibraries.parsedBytes(descriptor(bytes, Map.of()))
                     >= SchemaLibraries.parsedBytes(descriptor(plain, Map.of())));
         }
+    }
+
+    /** Protobuf keeps each value that an enum lacks, also in a field that has only one. */
+    @Test
+    void aFieldThatRepeatsItselfIsCountedEachTime() {
+        var unknownType = UnknownFieldSet.Field.newBuilder();
+        IntStream.range(0, ITEMS).forEach(i -> unknownType.addVarint(99));
+        var file = FileDescriptorProto.newBuilder().setName("a.proto");
+        file.addMessageTypeBuilder()
+                .addFieldBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(FieldDescriptorProto.TYPE_FIELD_NUMBER, unknownType.build())
+                        .build());
+
+        long estimate = SchemaLibraries.parsedBytes(descriptor(file.build().toByteString(), Map.of()));
+
+        assertTrue(estimate > 100L * ITEMS, () -> estimate + " bytes");
     }
 
     private static SchemaSource descriptor(ByteString bytes, Map<String, String> references) {

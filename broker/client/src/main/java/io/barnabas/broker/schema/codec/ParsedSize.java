@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 
@@ -26,13 +27,14 @@ import static com.google.protobuf.WireFormat.getTagWireType;
 
 /**
  * Estimates the heap of a parsed schema from above, without parsing it. The length of a text is no measure: a character
- * of a description takes one byte, and one of a Protobuf file with long names 250. A descriptor gets about the same
- * estimate as its text, so that a schema which fits in one form also fits in the other.
+ * of a description takes one byte, and one of a Protobuf file with long names 250. A new text gets about the same
+ * estimate as its descriptor, so that a schema which is accepted in one form is also found in the other.
  */
 final class ParsedSize {
     private static final long BASE_BYTES = 8 << 10;
     private static final long BYTES_PER_CHAR = 4;
     private static final long BYTES_PER_JSON_VALUE = 300;
+    private static final long BYTES_PER_MAP = 1_400;
     private static final long BYTES_PER_BLOCK = 1_000;
     private static final long BYTES_PER_STATEMENT = 450;
     private static final long BYTES_PER_ITEM = 200;
@@ -46,21 +48,28 @@ final class ParsedSize {
     /** The declared file, the linked one and its options each have the full names. */
     private static final long COPIES_OF_NAME = 3;
 
+    private final boolean isNew;
     private long declarationBytes;
     private long optionBytes;
     private long decodingBytes;
     private long nameChars;
 
-    private ParsedSize() {}
+    private ParsedSize(boolean isNew) {
+        this.isNew = isNew;
+    }
 
     static long of(SchemaSource source) {
+        return of(source, false);
+    }
+
+    static long of(SchemaSource source, boolean isNew) {
         var texts = new ArrayList<>(source.references().values());
         texts.add(source.text());
         long bytes = BASE_BYTES + BYTES_PER_CHAR * source.chars();
         if (source.type() != SchemaType.PROTOBUF) {
             return bytes + texts.stream().mapToLong(ParsedSize::ofJson).sum();
         }
-        var size = new ParsedSize();
+        var size = new ParsedSize(isNew);
         texts.forEach(size::addProtobuf);
         return bytes
                 + Math.min(size.declarationBytes, MAX_DECLARATION_BYTES)
@@ -126,6 +135,7 @@ final class ParsedSize {
         var scope = type.findFieldByName(type.equals(FileDescriptorProto.getDescriptor()) ? "package" : "name");
         long scopeChars = 0;
         int declarations = 0;
+        var seen = new BitSet();
         for (int tag = in.readTag(); tag != 0 && getTagWireType(tag) != WIRETYPE_END_GROUP; tag = in.readTag()) {
             var field = type.findFieldByNumber(getTagFieldNumber(tag));
             boolean isKnown = field != null && field.getLiteType().getWireType() == getTagWireType(tag);
@@ -141,10 +151,13 @@ final class ParsedSize {
                 int start = in.getTotalBytesRead();
                 in.skipField(tag);
                 int length = in.getTotalBytesRead() - start;
-                if (!isKnown || field.isRepeated()) {
+                // Protobuf keeps each value that an enum lacks, also in a field that has only one.
+                if (!isKnown || field.isRepeated() || seen.get(field.getIndex())) {
                     addOpaque(length);
-                } else if (field.equals(scope)) {
-                    scopeChars += length;
+                }
+                if (isKnown) {
+                    seen.set(field.getIndex());
+                    scopeChars += field.equals(scope) ? length : 0;
                 }
             }
         }
@@ -185,8 +198,7 @@ final class ParsedSize {
         while (!tokens.peek().isEmpty()) {
             var token = tokens.next();
             isProto3 |= previous.equals("=") && token.startsWith("proto3", 1);
-            // Such a field gets a oneof of its own.
-            declarationBytes += isProto3 && token.equals("optional") ? BYTES_PER_ITEM : bytesOf(token);
+            declarationBytes += bytesOf(token) + (isNew ? moreInDescriptor(token, isProto3) : 0);
             addIfInOption(token, endsOfOption);
             if (token.equals("package") && outerChars.isEmpty() && packageChars == 0) {
                 while (!tokens.peek().isEmpty() && tokens.peek().matches("[\\w.-]+")) {
@@ -228,10 +240,18 @@ final class ParsedSize {
         }
     }
 
+    /** A descriptor spells out the message of a map, with two fields and an option, and the oneof of an optional field. */
+    private static long moreInDescriptor(String token, boolean isProto3) {
+        return switch (token) {
+            case "<" -> BYTES_PER_BLOCK + 3 * BYTES_PER_STATEMENT - BYTES_PER_MAP;
+            case "optional" -> isProto3 ? BYTES_PER_ITEM : 0;
+            default -> 0;
+        };
+    }
+
     private static long bytesOf(String token) {
         return switch (token) {
-            // A map declares a message with two fields and an option.
-            case "<" -> BYTES_PER_BLOCK + 3 * BYTES_PER_STATEMENT;
+            case "<" -> BYTES_PER_MAP;
             case "{" -> BYTES_PER_BLOCK;
             case ";" -> BYTES_PER_STATEMENT;
             case "[", ",", ":" -> BYTES_PER_ITEM;
