@@ -98,6 +98,18 @@ final class HttpRegistryTransport implements RegistryTransport {
             // A server may refuse a client certificate by just closing the connection.
             return !OutgoingRequest.usesTls(url) || e.isUnreachable();
         } catch (IOException | SchemaException unusableCredentialsOrAnswer) {
+            return isUnreachable(url, call);
+        }
+    }
+
+    /** Uses none of the credentials, whose files may exist only where the application runs. */
+    private static boolean isUnreachable(URI url, RestCall call) {
+        try {
+            BoundedHttpClient.call(OutgoingRequest.of("GET", url, JSON_TYPE), Optional.empty(), call.limits());
+            return false;
+        } catch (NoResponseException e) {
+            return e.isUnreachable();
+        } catch (ResponseTooLargeException answer) {
             return false;
         }
     }

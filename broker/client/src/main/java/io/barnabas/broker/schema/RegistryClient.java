@@ -10,6 +10,7 @@ import io.barnabas.broker.client.http.CallLimits;
 import io.barnabas.broker.client.http.HttpStatus;
 import io.barnabas.broker.schema.RegistryTransport.RestCall;
 import io.barnabas.broker.schema.RegistryTransport.RestReply;
+import io.barnabas.broker.schema.SchemaException.Kind;
 
 /** Sends requests to a registry with Confluent's API: to one at a URL, or to the built-in one of a cluster. */
 public final class RegistryClient implements AutoCloseable {
@@ -86,13 +87,15 @@ public final class RegistryClient implements AutoCloseable {
                     boolean isRegistry = response.hasErrorCode();
                     throw new SchemaException(
                             "The registry does not have " + what + "." + (isRegistry ? "" : " Check its URL."),
-                            isRegistry);
+                            isRegistry ? Kind.MISSING : Kind.OTHER);
                 }
                 case HttpStatus.UNAUTHORIZED, HttpStatus.FORBIDDEN ->
                     throw new SchemaException("The registry refuses " + what + " (HTTP status " + response.status()
                             + "). " + transport.adviceOnRefusal());
                 default ->
-                    throw new SchemaException("The registry responds with the HTTP status " + response.status() + ".");
+                    throw new SchemaException(
+                            "The registry responds with the HTTP status " + response.status() + ".",
+                            HttpStatus.isTemporary(response.status()) ? Kind.TEMPORARY : Kind.OTHER);
             };
         } catch (IOException e) {
             throw malformed();

@@ -174,6 +174,9 @@ final class SchemaDownload {
         try {
             return json(path, path) instanceof List<?> list ? list : List.of();
         } catch (SchemaException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
             // Registries that lack the path refuse it in various ways.
             return List.of();
         }

@@ -6,19 +6,30 @@ public final class SchemaException extends IllegalArgumentException {
     /** Libraries quote whole schemas. */
     private static final int MAX_CHARS = 500;
 
-    private final boolean isMissing;
-
-    public SchemaException(String message) {
-        this(message, false);
+    enum Kind {
+        MISSING,
+        /** The registry is overloaded or has failed, so its next answer may be another. */
+        TEMPORARY,
+        OTHER
     }
 
-    SchemaException(String message, boolean isMissing) {
+    private final Kind kind;
+
+    public SchemaException(String message) {
+        this(message, Kind.OTHER);
+    }
+
+    SchemaException(String message, Kind kind) {
         super(message.length() > MAX_CHARS ? message.substring(0, MAX_CHARS) + " ..." : message);
-        this.isMissing = isMissing;
+        this.kind = kind;
     }
 
     /** Whether the registry itself has said that it has no such id or subject. A proxy's status 404 does not count. */
     public boolean isMissing() {
-        return isMissing;
+        return kind == Kind.MISSING;
+    }
+
+    boolean isTemporary() {
+        return kind == Kind.TEMPORARY;
     }
 }

@@ -15,4 +15,11 @@ public final class HttpStatus {
     public static final int GATEWAY_TIMEOUT = 504;
 
     private HttpStatus() {}
+
+    /** Whether the same request may succeed later. */
+    public static boolean isTemporary(int status) {
+        return status == TOO_MANY_REQUESTS
+                || status == INTERNAL_ERROR
+                || (status >= BAD_GATEWAY && status <= GATEWAY_TIMEOUT);
+    }
 }

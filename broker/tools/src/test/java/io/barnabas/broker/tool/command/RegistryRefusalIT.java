@@ -84,6 +84,19 @@ class RegistryRefusalIT extends OnOneBroker {
         run(2, "", "consume " + topic + with(url), "is not decoded");
     }
 
+    /** The subject may be in another context. A user who may never list them has never been given its schema. */
+    @ParameterizedTest
+    @CsvSource({"429, 1", "500, 1", "503, 1", "403, 0", "404, 0", "501, 0"})
+    void aPassingFailureToListTheContextsIsNoMissingSubject(int status, int exitCode) throws IOException {
+        replies.put(ANY_PATH, new Reply(404, "{'error_code':40401}"));
+        replies.put("/contexts", new Reply(status, "{'error_code':" + status + "}"));
+
+        var topic = "contexts-" + status;
+        run(exitCode, "1\n", "produce " + topic + with(url));
+
+        assertEquals(exitCode == 0, output("topic list").contains(topic));
+    }
+
     @Test
     void aGroupDoesNotPassWhatWasRefused() throws IOException {
         replies.put(ANY_PATH, new Reply(401, "{'error_code':401}"));
@@ -113,6 +126,17 @@ class RegistryRefusalIT extends OnOneBroker {
         try (var listener =
                 new AcceptLoop(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), IOUtils::closeQuietly)) {
             assertNothingIsWritten(with("https://127.0.0.1:" + listener.port()), "--schema-registry none");
+        }
+    }
+
+    /** The file is that of an application, whose container has the truststore. */
+    @Test
+    void unusableCredentialsCountOnlyIfAServerIsThere() throws IOException {
+        var keys = "\nschema.registry.ssl.truststore.location=/missing/trust.jks";
+        run(0, "1\n", "produce without-keys" + with("https://" + unusedAddress() + keys), "written as plain text");
+        try (var listener =
+                new AcceptLoop(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), IOUtils::closeQuietly)) {
+            assertNothingIsWritten(with("https://127.0.0.1:" + listener.port() + keys), "cannot be used");
         }
     }
 
