@@ -42,6 +42,11 @@ public final class ClientNetwork implements AutoCloseable {
         return open(address, own, new ConnectionCheck(this, cluster, address));
     }
 
+    /** See {@link LinkSelector#resolvedWithin}. */
+    List<HostPort> resolvedWithin(List<HostPort> addresses, int mostMs) {
+        return links.resolvedWithin(addresses, mostMs);
+    }
+
     /** A connection that only makes the handshake, and takes no requests. */
     Connection openUnchecked(HostPort address) {
         return open(address, security, null);

@@ -1,8 +1,10 @@
 package io.barnabas.broker.client.connection;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
@@ -16,11 +18,13 @@ import io.barnabas.protocol.ErrorCode;
 public final class ClusterCheck {
     private static final String ADVICE =
             " Check the bootstrap addresses, the published ports, and advertised.listeners of the brokers.";
+    private static final String ADVICE_IF_REPLACED = " If you have replaced it on purpose, run the command again.";
 
     /** Guarded by itself. */
     private final Known known;
 
     private volatile boolean stops;
+    private volatile boolean followsReplacement;
     private volatile ApiException stop;
 
     /** A broker's process, and where it has answered. */
@@ -33,11 +37,14 @@ public final class ClusterCheck {
      */
     record Mismatch(String phrase, ApiException error) {}
 
-    /** @param address null if the id is not from a connection */
-    private record Origin(String clusterId, HostPort address, String words) {}
+    /** @param words say where the id is from, as the beginning of a sentence */
+    private record Origin(String clusterId, String words) {}
 
     private static final class Known {
         final Map<Integer, Sighting> brokers = new HashMap<>();
+        /** Those that have led to the cluster of the origin. */
+        final Set<HostPort> addresses = new HashSet<>();
+
         Origin origin;
     }
 
@@ -61,6 +68,11 @@ public final class ClusterCheck {
         stops = false;
     }
 
+    /** Accepts a new cluster at an address of the known one, as after its data was deleted. For commands that only read. */
+    public void followReplacement() {
+        followsReplacement = true;
+    }
+
     /** A check for the same cluster that stops nothing, for addresses that the cluster may have given up. */
     public ClusterCheck withoutStop() {
         return new ClusterCheck(known, false);
@@ -73,7 +85,7 @@ public final class ClusterCheck {
      */
     public void expect(String clusterId, String holder) {
         synchronized (known) {
-            known.origin = new Origin(clusterId, null, holder + " has");
+            known.origin = new Origin(clusterId, holder + " has");
         }
     }
 
@@ -82,6 +94,7 @@ public final class ClusterCheck {
         synchronized (known) {
             known.origin = null;
             known.brokers.clear();
+            known.addresses.clear();
         }
     }
 
@@ -98,22 +111,25 @@ public final class ClusterCheck {
 
     /** Takes the cluster id that a node has told. */
     Optional<Mismatch> compare(HostPort address, String clusterId) {
-        Origin origin;
         synchronized (known) {
-            if (known.origin == null) {
-                known.origin = new Origin(clusterId, address, address + " leads to");
+            boolean isReplaced = known.addresses.contains(address)
+                    && !known.origin.clusterId().equals(clusterId);
+            if (known.origin == null || (isReplaced && followsReplacement)) {
+                forget();
+                known.origin = new Origin(clusterId, address + " leads to");
             }
-            origin = known.origin;
+            if (known.origin.clusterId().equals(clusterId)) {
+                known.addresses.add(address);
+                return Optional.empty();
+            }
+            var found = TerminalEscapes.name(clusterId);
+            var words = isReplaced ? "earlier it led to" : known.origin.words();
+            return Optional.of(refuse(
+                    "a broker of the cluster " + found + " answers there",
+                    address + " leads to the cluster " + found + ", but "
+                            + TerminalEscapes.name(words + " the cluster " + known.origin.clusterId()) + "."
+                            + (isReplaced ? ADVICE_IF_REPLACED : ADVICE)));
         }
-        if (origin.clusterId().equals(clusterId)) {
-            return Optional.empty();
-        }
-        var found = TerminalEscapes.name(clusterId);
-        var words = address.equals(origin.address()) ? "earlier it led to" : origin.words();
-        return Optional.of(refuse(
-                "a broker of the cluster " + found + " answers there",
-                address + " leads to the cluster " + found + ", but "
-                        + TerminalEscapes.name(words + " the cluster " + origin.clusterId()) + "."));
     }
 
     /**
@@ -147,11 +163,11 @@ public final class ClusterCheck {
                 twin.address() + " leads to another cluster than " + earlier.address()
                         + ", although both have the cluster id " + TerminalEscapes.name(clusterId)
                         + ": two different brokers answer as node "
-                        + twin.broker().nodeId() + ".");
+                        + twin.broker().nodeId() + "." + ADVICE);
     }
 
     private Mismatch refuse(String phrase, String sentence) {
-        var error = new ApiException(ErrorCode.INCONSISTENT_CLUSTER_ID, sentence + ADVICE);
+        var error = new ApiException(ErrorCode.INCONSISTENT_CLUSTER_ID, sentence);
         if (stops && stop == null) {
             stop = error;
         }

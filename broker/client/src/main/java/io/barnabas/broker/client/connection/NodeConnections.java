@@ -157,9 +157,12 @@ public final class NodeConnections {
     }
 
     private List<Connection> checkOtherBootstrap() {
-        compareMs = 0;
-        return bootstrap.stream()
+        var others = bootstrap.stream()
                 .filter(address -> !address.equals(any.address()))
+                .toList();
+        int mostMs = compareMs;
+        compareMs = 0;
+        return network.resolvedWithin(others, mostMs).stream()
                 .map(address -> network.open(address).onlyForCheck())
                 .toList();
     }

@@ -113,6 +113,7 @@ final class ConsumeCommand {
     }
 
     private static void run(Call call) throws IOException {
+        call.clusterCheck().followReplacement();
         var schemas = new SchemaOptions(call, call.has(EXPORT));
         if (call.has(EXPORT) && schemas.isUsed()) {
             throw new IllegalArgumentException(

@@ -93,6 +93,7 @@ final class KafkaConsoleConsumer implements Script {
     @Override
     public int run(ScriptCall call) throws IOException {
         check(call);
+        call.clusterCheck().followReplacement();
         var settings = settings(call);
         var group =
                 ConsumerSettings.group(call, settings, settings.get("group.id").orElse(null));

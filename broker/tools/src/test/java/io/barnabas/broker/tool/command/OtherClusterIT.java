@@ -179,7 +179,29 @@ class OtherClusterIT {
             start("container", CONTAINER, container, Map.of());
             var refusal = assertThrows(ApiException.class, client::brokerIds);
             assertEquals(ErrorCode.INCONSISTENT_CLUSTER_ID, refusal.error());
+            assertTrue(refusal.getMessage().contains("run the command again"), refusal::getMessage);
         }
+    }
+
+    /** Developers delete the data of their broker while a consumer runs. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "consume orders --follow --max 6",
+                "kafka-console-consumer --topic orders --from-beginning --max-messages 6"
+            })
+    void aConsumerGoesOnWithANewClusterAtItsAddress(String command) throws Exception {
+        start("before", STAGING, staging, Map.of());
+        fill(staging);
+        var consumer = new Running(staging, "", command);
+        consumer.awaitOutput("c\n");
+
+        brokers.remove(0).close();
+        start("after", CONTAINER, staging, Map.of());
+        fill(staging);
+
+        var answer = consumer.answer();
+        assertEquals("a\nb\nc\n".repeat(2), answer.out(), answer::toString);
     }
 
     private void fill(String server) {
