@@ -1,6 +1,8 @@
 package io.barnabas.broker.text;
 
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The shells into which somebody may paste a command, and how a text stays one harmless word in them. */
@@ -17,8 +19,11 @@ public enum ShellSyntax {
 
     private static final Pattern PLAIN_IN_POSIX = Pattern.compile("[\\w/.,:-]+");
 
+    /** PowerShell also runs on POSIX systems. It ends single quotes at typographic ones too, and has no escape {@code \'}. */
+    private static final String QUOTES = "'‘’‚‛";
+
     /** The shell fish takes a backslash before a quote or another backslash for an escape, even in single quotes. */
-    private static final Pattern ENDS_QUOTES = Pattern.compile("'|\\\\(?=['\\\\]|\\z)");
+    private static final Pattern ENDS_QUOTES = Pattern.compile("[" + QUOTES + "]|\\\\(?=[" + QUOTES + "\\\\]|\\z)");
 
     /** PowerShell takes a comma for a list, and splits a word with a single dash at a dot. */
     private static final Pattern PLAIN_IN_WINDOWS = Pattern.compile("--|(--)?[\\w/.\\\\][\\w/.:=\\\\-]*");
@@ -41,7 +46,7 @@ public enum ShellSyntax {
                 Optional.of(
                         PLAIN_IN_POSIX.matcher(text).matches()
                                 ? text
-                                : "'" + ENDS_QUOTES.matcher(text).replaceAll("'\\\\$0'") + "'");
+                                : "'" + ENDS_QUOTES.matcher(text).replaceAll(ShellSyntax::outsideQuotes) + "'");
             case WINDOWS -> PLAIN_IN_WINDOWS.matcher(text).matches() ? Optional.of(text) : inDoubleQuotes(text);
             // For a POSIX shell, a backslash is an escape outside quotes, and before another one.
             case ANY ->
@@ -49,6 +54,10 @@ public enum ShellSyntax {
                         ? inDoubleQuotes(text).filter(quoted -> !text.contains("\\\\"))
                         : WINDOWS.quote(text);
         };
+    }
+
+    private static String outsideQuotes(MatchResult sign) {
+        return Matcher.quoteReplacement(sign.group().equals("\\") ? "'\\\\'" : "'\"" + sign.group() + "\"'");
     }
 
     static Optional<String> inDoubleQuotes(String text) {

@@ -175,13 +175,19 @@ class CompletionIT {
                 tab 'bin/barnabas.cmd consume --profile "prod" ''ord'
                 tab 'barnabas consume text.av'
                 tab 'barnabas adopt text.av'
-                """);
+                Remove-Item env:BARNABAS_SERVER
+                tab 'barnabas consume --command-config ~/client.properties ord'
+                tab 'barnabas consume --command-config $HOME/client.properties ord'
+                $env:BROKER = 'ADDRESS'
+                tab 'barnabas consume --server $env:BROKER ord'
+                """.replace("ADDRESS", broker.bootstrapServers()));
+        Files.writeString(dir.resolve("client.properties"), "bootstrap.servers=" + broker.bootstrapServers());
 
         var answer = Distribution.run(dir, environment("127.0.0.1:1"), List.of("pwsh", "-NoProfile", "./tab.ps1"));
 
         assertEquals(0, answer.code(), answer::text);
         assertEquals(
-                List.of("\"plain (it's); café\"", "orders", "", "./text.avsc"),
+                List.of("\"plain (it's); café\"", "orders", "", "./text.avsc", "orders", "orders", "orders"),
                 Files.readAllLines(dir.resolve("got-pwsh")),
                 answer.text());
         assertFalse(Files.exists(dir.resolve("planted")));

@@ -56,6 +56,25 @@ class PastedWordsIT {
         assertEquals(quotable(syntax), Files.readAllLines(dir.resolve("got")));
     }
 
+    /** The launcher of Linux and macOS does not know that PowerShell has started it. */
+    @Test
+    @Tag("slow")
+    void powerShellRunsNoPartOfAPosixWord(@TempDir Path dir) throws Exception {
+        assumeTrue(Distribution.isInstalled("pwsh"), "PowerShell is missing");
+        var lines = Stream.of("'", "\\'", "‘", "’", "‚", "‛")
+                .map(mark -> ShellSyntax.POSIX
+                        .quote("a" + mark + "; New-Item planted #")
+                        .orElseThrow())
+                .map(word -> "Write-Output " + word)
+                .toList();
+        Files.write(dir.resolve("line.ps1"), lines);
+
+        var answer = Distribution.run(dir, Map.of(), List.of("pwsh", "./line.ps1"));
+
+        assertEquals(0, answer.code(), answer::text);
+        assertFalse(Files.exists(dir.resolve("planted")));
+    }
+
     @Test
     @Tag("slow")
     void theLauncherOfWindowsPrintsForItsShells(@TempDir Path dir) throws Exception {

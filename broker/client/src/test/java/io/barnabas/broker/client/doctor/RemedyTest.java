@@ -50,7 +50,7 @@ class RemedyTest {
     @Test
     void noBackslashInsideQuotesCanEscapeTheirEnd() {
         assertEquals(
-                "barnabas group describe 'a\\.b'\\\\''\\''c'\\\\''",
+                "barnabas group describe 'a\\.b'\\\\''\"'\"'c'\\\\''",
                 of("a\\.b\\'c\\").command(List.of()).orElseThrow());
     }
 }

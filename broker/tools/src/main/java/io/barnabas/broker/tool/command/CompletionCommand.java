@@ -75,6 +75,9 @@ final class CompletionCommand {
               foreach ($element in $command.CommandElements) {
                 $isText = $element -is [Management.Automation.Language.StringConstantExpressionAst]
                 $text = if ($isText) { $element.Value } else { $element.Extent.Text }
+                if ($element.Extent.Text -match '^"?(~(?=[/\\\\])|\\$HOME\\b|\\$env:(\\w+))([^"$`]*)"?$') {
+                  $text = $(if ($Matches[2]) { [Environment]::GetEnvironmentVariable($Matches[2]) } else { $HOME }) + $Matches[3]
+                }
                 $word = " '" + $text.Replace("'", "'\\''") + "'"
                 if ($element.Extent.StartOffset -ge $cursor) { $rest += $word; continue }
                 $line += $word

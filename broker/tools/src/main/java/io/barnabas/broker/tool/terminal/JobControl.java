@@ -16,9 +16,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 final class JobControl {
     private static final Path PROC = Path.of("/proc");
 
-    /** A shell without a script and without -c. Terminals and editors start it with these options. */
-    private static final Pattern INTERACTIVE_SHELL = Pattern.compile("-?([^\0]*/)?((ba|da|a|z|m?k|t?c|fi)?sh)"
-            + "(\0(-[fil]+|--(login|interactive|norc|noprofile|noediting|posix)|--(rcfile|init-file)\0[^\0]+))*\0?");
+    /** The login shell of su has the name "-su". */
+    private static final String SHELL = "(-su|-?([^\0]*/)?(ba|da|a|z|m?k|t?c|fi)?sh)";
+
+    private static final String OPTION_WITH_VALUE = "(-[oO]|--(rcfile|init-file|init-command))\0[^\0]+";
+    /** Any but -c and --command, which fish lets users abbreviate, and -s and -m, which suggest a script on standard input. */
+    private static final String OTHER_OPTION = "-[a-zA-Z&&[^csm]]+|--(?!c)[^\0]+";
+
+    /** A shell that has neither a script nor a command. */
+    private static final Pattern INTERACTIVE_SHELL =
+            Pattern.compile(SHELL + "(\0(" + OPTION_WITH_VALUE + "|" + OTHER_OPTION + "))*\0?");
 
     private JobControl() {}
 

@@ -144,7 +144,7 @@ class DoctorGroupsIT extends OnExaminedBroker {
         assertTrue(doctor.apply(seen).out().contains("poison"));
         doctor.apply(seen.commands().get(2));
         later.awaitQuiet();
-        doctor.apply("doctor expect --server " + broker.bootstrapServers() + " -- '-bill'\\''s' none");
+        doctor.apply("doctor expect --server " + broker.bootstrapServers() + " -- '-bill'\"'\"'s' none");
         doctor.apply(seen.commands().get(1), "--yes");
 
         var restarted = join(group);

@@ -74,7 +74,7 @@ class RiskAcceptanceTest {
         var finding = LOSS.about(AffectedName.group("it's $HOME\n"));
         var lineFeed = TerminalEscapes.name("\n");
         assertEquals(
-                List.of("--accept lost-permissions:group:'it'\\''s \\u0024HOME" + lineFeed + "'"),
+                List.of("--accept lost-permissions:group:'it'\"'\"'s \\u0024HOME" + lineFeed + "'"),
                 FindingsVerdict.flags(List.of(finding)));
         assertTrue(accepts(finding, "lost-permissions:group:it's $HOME" + lineFeed));
     }

@@ -18,7 +18,11 @@ class JobControlTest {
                 "/bin/zsh -il",
                 "/opt/homebrew/bin/fish --login",
                 "/usr/bin/bash --init-file /editor/integration.sh",
-                "/bin/bash --rcfile /editor/rc -i"
+                "/bin/bash --rcfile /editor/rc -i",
+                "-zsh -g --no_rcs",
+                "bash -o vi",
+                "-su",
+                "fish --init-command greet"
             })
     void aPersonTypesAtThese(String line) {
         assertTrue(JobControl.isInteractiveShell(line.replace(' ', '\0')));
@@ -32,6 +36,11 @@ class JobControlTest {
                 "/bin/bash -i /opt/sh",
                 "bash -lic barnabas",
                 "bash --rcfile rc clean.sh",
+                "bash -o vi clean.sh",
+                "bash -- -clean.sh",
+                "fish --command=barnabas",
+                "fish --comm=barnabas",
+                "su",
                 "sh -s",
                 "sh -m",
                 "sudo bash",
