@@ -254,7 +254,7 @@ groups:
         # The loss may come before the first scrape, which increase() does not count.
         expr: >
           increase(barnabas_audit_lost_lines_total[1h]) > 0
-          or (barnabas_audit_lost_lines_total > 0 unless barnabas_audit_lost_lines_total offset 1h)
+          or (barnabas_audit_lost_lines_total > 0 unless last_over_time(barnabas_audit_lost_lines_total[1d] offset 1h))
         labels: {severity: warning}
         annotations:
           summary: "The audit log of {{ $labels.instance }} has lost lines"

@@ -449,3 +449,10 @@ tests:
               description: "Its disk for logs is full, audit.log cannot be written, or nobody reads its standard output."
               runbook: docs/reference/audit.md#lost-lines
       - {eval_time: 140m, alertname: AuditLinesLost}
+
+  - name: scrapes are missing long after an audit log has lost lines
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_audit_lost_lines_total{job="barnabas",instance="a"}', values: "0x10 3x100 _x30 3x100"}
+    alert_rule_test:
+      - {eval_time: 190m, alertname: AuditLinesLost}
