@@ -160,6 +160,14 @@ public final class FollowerReplica {
         return partition.clock().nowMs();
     }
 
+    /** A broker whose disk has just filled gives up its leaderships. A truncation that fails takes its directory offline. */
+    private void requireSpace() throws IOException {
+        var directory = partition.log().directory();
+        if (directory.reserve().refusesAllNow()) {
+            throw new IOException("The disk of log directory " + directory + " is full");
+        }
+    }
+
     private void cut(long fromOffset, long leaderStartOffset, AbandonedRecords.Cut cut, Consumer<String> done) {
         partition.worker().assertOwner();
         partition.worker().runLast(() -> {
@@ -168,6 +176,7 @@ public final class FollowerReplica {
                 // This broker may have become the leader at the end of the same drain.
                 var leadership = partition.leadership();
                 if (!leadership.local()) {
+                    requireSpace();
                     TruncationGuard.keep(partition.log(), leadership, fromOffset, leaderStartOffset, cut);
                 }
                 refusal = null;

@@ -307,6 +307,8 @@ final class ReplicatedPartition implements AutoCloseable {
         Set<String> cannotOpen = Set.of();
         /** How often one of them was to be opened. */
         int refusedOpens;
+        /** Whether another program has taken all the space, so that no file can be created. */
+        boolean isDiskFull;
         /** The Fetch requests that this broker has sent, by connection. */
         final Map<Integer, List<FetchRequest>> sent = new HashMap<>();
         /** How many responses occupy their buffers. */
@@ -408,6 +410,12 @@ final class ReplicatedPartition implements AutoCloseable {
                                         ((Path) args[0]).getFileName().toString())) {
                             refusedOpens++;
                             throw new FileSystemException(args[0].toString(), null, "Too many open files");
+                        }
+                        if (isDiskFull && method.getName().equals("usableBytes")) {
+                            return 0L;
+                        }
+                        if (isDiskFull && method.getName().equals("openOrCreate") && !real.exists((Path) args[0])) {
+                            throw new IOException("No space left on device");
                         }
                         try {
                             return method.invoke(real, args);

@@ -574,6 +574,34 @@ class ReplicationTest {
         }
     }
 
+    /** The disk has filled since the last regular check. The log directory went offline, until a restart. */
+    @Test
+    void aFormerLeaderWithoutSpaceTruncatesItsLogLater() throws Exception {
+        try (var cluster = new ReplicatedPartition(directory, 2, 1)) {
+            cluster.pass(SOON_MS);
+            var former = cluster.node(1);
+            var reserve = former.partition().log().directory().reserve();
+            reserve.check(1 << 20);
+            former.reachable = false;
+            former.produce("lost", false);
+            cluster.elect(2, List.of(2));
+            cluster.node(2).produce("a", true);
+            cluster.pass(SOON_MS);
+
+            former.partition().log().flush(former.partition().clock().nowMs());
+            former.isDiskFull = true;
+            former.reachable = true;
+            cluster.tell(former);
+            cluster.pass(5_000);
+            assertFalse(former.partition().isOffline());
+
+            former.isDiskFull = false;
+            reserve.check(1 << 20);
+            cluster.pass(3_000);
+            assertSameLogs(cluster, 1, 2);
+        }
+    }
+
     /** Writes records while broker 3 is down, so that it is out of sync when it returns. */
     private static void fallBehind(ReplicatedPartition cluster, int records) {
         cluster.pass(SOON_MS);

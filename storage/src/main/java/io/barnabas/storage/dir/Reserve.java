@@ -196,6 +196,12 @@ public final class Reserve {
         look();
     }
 
+    /** Like {@link #refusesAll}, but reads the free space first. For a change that could not be undone without space. */
+    public synchronized boolean refusesAllNow() {
+        look();
+        return refusesAll();
+    }
+
     private synchronized void checkAgain() {
         if (leftBytes.get() < 0) {
             look();
