@@ -25,8 +25,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Runs {@code barnabas doctor}, and the remedies exactly as it prints them. */
 final class DoctorTrial {
     private static final String COMMAND = "    barnabas ";
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\\\'|[^ '\\\\]+)+");
-    private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\\\\(')");
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"'\"|[^ '\"]+)+");
+    private static final Pattern QUOTED = Pattern.compile("'([^']*)'|\"(')\"");
 
     private final Supplier<String> servers;
     private final List<String> options;
