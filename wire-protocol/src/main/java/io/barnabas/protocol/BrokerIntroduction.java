@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param clusterId empty if the client has yet to log in
  */
 public record BrokerIntroduction(int nodeId, String incarnation, String clusterId) {
-    /** The client software that gets an introduction. */
+    /** A broker introduces itself only if an ApiVersions request has this client software name. */
     public static final String SOFTWARE_NAME = "barnabas-tool";
 
     /** The commands of earlier releases have the version 1. */

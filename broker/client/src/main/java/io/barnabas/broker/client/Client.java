@@ -54,7 +54,7 @@ public final class Client implements AutoCloseable {
     public static final int RESPONSE_MARGIN_MS = 10_000;
 
     private static final int METADATA_WITH_RIGHTS = 8;
-    /** A bootstrap address that hangs may use up this part of the time for a response. */
+    /** The check of the other bootstrap addresses waits for at most the response timeout divided by this. */
     private static final int COMPARING_PART = 4;
 
     private static final byte BROKERS = 1;

@@ -25,7 +25,7 @@ public enum ShellSyntax {
     /** The shell fish takes a backslash before a quote or another backslash for an escape, even in single quotes. */
     private static final Pattern ENDS_QUOTES = Pattern.compile("[" + QUOTES + "]|\\\\(?=[" + QUOTES + "\\\\]|\\z)");
 
-    /** PowerShell takes a comma for a list, and splits a word with a single dash at a dot. */
+    /** Needs no quotes. PowerShell reads {@code a,b} as an array, and splits {@code -a.b} at the dot. */
     private static final Pattern PLAIN_IN_WINDOWS = Pattern.compile("--|(--)?[\\w/.\\\\][\\w/.:=\\\\-]*");
 
     /**

@@ -122,7 +122,7 @@ public final class Connection implements AutoCloseable {
         return isOpen() && wasReady;
     }
 
-    /** Whether the connection is open, and may send requests because it has not reached another cluster. */
+    /** Whether the connection is open and has passed the {@link ClusterCheck}, so that it sends requests. */
     public boolean isChecked() {
         return isOpen() && wasChecked;
     }

@@ -112,7 +112,7 @@ final class ProtoOptions {
         return ProtoDeclarations.withUninterpreted(merged, left);
     }
 
-    /** The heap for printing all options that were interpreted. */
+    /** An estimate of the heap that the options parsed so far take when they are printed as text. */
     long printedBytes() {
         return printedBytes;
     }

@@ -48,7 +48,7 @@ final class JobControl {
         return INTERACTIVE_SHELL.matcher(commandLine).matches();
     }
 
-    /** ProcessHandle gives the program's file in place of the first word, which for a shell may be busybox. */
+    /** Not from ProcessHandle, which reports the executable in place of argv[0], so "busybox" for its "sh". */
     private static String commandLine(long pid) throws IOException {
         return hasProc() ? read(pid, "cmdline") : ps(pid, "args=").replace(' ', '\0');
     }
