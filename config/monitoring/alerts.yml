@@ -54,6 +54,15 @@ groups:
           description: "The broker rejects records until there is space. Enlarge the disk, or shorten the retention of large topics."
           runbook: docs/guides/recover.md#a-disk-is-full
 
+      - alert: DiskHung
+        # finding: disk-hung
+        expr: barnabas_log_directory_hung > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.logDirectory }} on {{ $labels.instance }} hangs"
+          description: "A write or an fsync has been waiting for longer than a broker's session. Check the disk or the volume."
+          runbook: docs/guides/troubleshooting.md#a-disk-hangs
+
       - alert: LogDirectoryFailed
         # finding: log-dir-failed
         expr: kafka_log_logmanager_logdirectoryoffline > 0

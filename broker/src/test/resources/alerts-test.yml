@@ -23,8 +23,23 @@ tests:
       - {eval_time: 1h, alertname: TooFewInSyncReplicas}
       - {eval_time: 1h, alertname: UncleanLeaderElection}
       - {eval_time: 1h, alertname: DiskFull}
+      - {eval_time: 1h, alertname: DiskHung}
       - {eval_time: 1h, alertname: DiskFillsUp}
       - {eval_time: 1h, alertname: ConsumerGroupBehind}
+
+  - name: a disk hangs
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_log_directory_hung{job="barnabas",instance="a",logDirectory="/data"}', values: "0x5 1x5"}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: DiskHung
+        exp_alerts:
+          - exp_labels: {severity: critical, job: barnabas, instance: a, logDirectory: /data}
+            exp_annotations:
+              summary: The disk of /data on a hangs
+              description: "A write or an fsync has been waiting for longer than a broker's session. Check the disk or the volume."
+              runbook: docs/guides/troubleshooting.md#a-disk-hangs
 
   - name: a broker is gone, and a partition with it
     interval: 1m

@@ -147,7 +147,8 @@ public final class Broker implements AutoCloseable {
                 config.intValue("max.connections"), config.socketRequestMaxBytes(), Clock.SYSTEM::nanoTime);
         telemetry.declareFixed((config.isBroker() ? limits : limits.ofController())::listMemory);
         telemetry.healthSource((config.isBroker() ? limits : limits.ofController())::addTo);
-        telemetry.healthSource(health -> health.heartbeatIntervalMs(config.longValue("broker.heartbeat.interval.ms"))
+        telemetry.healthSource(health -> health.machineClockMs(Clock.SYSTEM.nowMs())
+                .heartbeatIntervalMs(config.longValue("broker.heartbeat.interval.ms"))
                 .sessionTimeoutMs(config.isController() ? config.longValue("broker.session.timeout.ms") : 0));
         security = parts.add(new NodeSecurity(config, telemetry, Clock.SYSTEM));
         ControlPlane controllers = parts.add(

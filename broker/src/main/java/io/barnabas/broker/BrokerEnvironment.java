@@ -17,11 +17,11 @@ import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.time.ClusterClock;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.remote.ObjectStore;
-import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
 
 /**
@@ -46,7 +46,7 @@ public interface BrokerEnvironment extends AutoCloseable {
 
     Timer timer();
 
-    Clock clock();
+    ClusterClock clock();
 
     /** Creates a random id. */
     Uuid newId();
@@ -100,6 +100,9 @@ public interface BrokerEnvironment extends AutoCloseable {
 
     /** Changes {@code max.connections}. */
     void maxConnections(int max);
+
+    /** Closes the connections that the listeners have accepted. Does not block. */
+    void closeConnections();
 
     /** Connections open now. */
     int connectionCount();

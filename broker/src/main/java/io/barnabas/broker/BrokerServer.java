@@ -22,6 +22,7 @@ import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
+import io.barnabas.broker.controlplane.lifecycle.ClockComparison;
 import io.barnabas.broker.controlplane.lifecycle.FullDisks;
 import io.barnabas.broker.controlplane.lifecycle.IntactLogs;
 import io.barnabas.broker.controlplane.lifecycle.LogEndReporter;
@@ -131,6 +132,12 @@ public final class BrokerServer implements AutoCloseable {
      */
     public void openLogs(NodeIdentity identity, Runnable onFatalDiskFailure) {
         this.identity = identity;
+        if (config.isController()
+                && config.quorumVoters().size() <= 1
+                && config.quorumBootstrapServers().size() <= 1) {
+            // The recovery lets producers expire before the metadata can tell whether there are other nodes.
+            environment.clock().useMachine();
+        }
         recovering = new RecoveringLogs(
                 config, nodeConfig, identity.clusterId(), environment, stateBudget, onFatalDiskFailure);
     }
@@ -162,6 +169,8 @@ public final class BrokerServer implements AutoCloseable {
         var clock = environment.clock();
         var readers = environment.readThreads();
         var peers = environment.connectTo(identity.clusterId(), broker -> addressOf(broker, metadata.image()));
+        started.add(new ClockComparison(config.nodeId(), clock, metadata::image, controller, peers, timer))
+                .start();
         PoolGauges.register(telemetry, stateBudget);
         var context = new BrokerContext(
                 config,
@@ -203,7 +212,7 @@ public final class BrokerServer implements AutoCloseable {
                 controller,
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
-                readers);
+                started.add(environment.threads().pool("disk-reports", 1)));
         diskReporter = started.add(new DiskReporter(
                 config,
                 lifecycle::epoch,
@@ -284,6 +293,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         // Report a failed directory at once, so that the controller elects other leaders for its partitions.
         logs.whenDirectoryFails(() -> environment.readThreads().execute(lifecycle::sendHeartbeat));
+        parts.replicas().hungDisks().whenChanged(fullDisks::reportSoon);
         fullDisks.watch();
         parts.damage().repairs().whenUnrepairedChange(fullDisks::reportSoon);
         diskReporter.start();
@@ -382,6 +392,7 @@ public final class BrokerServer implements AutoCloseable {
                 () -> serving,
                 this::isLoadingSchemas,
                 parts.tier()::trouble,
+                controllers::hungDisk,
                 !config.isSecured());
         var pages = new WebPageEntrance(
                 config.isSecured(), () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));

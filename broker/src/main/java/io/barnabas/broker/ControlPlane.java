@@ -41,6 +41,11 @@ interface ControlPlane extends AutoCloseable {
         return List.of();
     }
 
+    /** A sentence if the metadata is in no log directory, and its disk hangs. Any thread, after {@link #start}. */
+    default Optional<String> hungDisk() {
+        return Optional.empty();
+    }
+
     /** Sends requests to the active controller. */
     ControllerChannel channel();
 

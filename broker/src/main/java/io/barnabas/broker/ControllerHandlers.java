@@ -136,7 +136,10 @@ final class ControllerHandlers {
         handlers.add(new AlterTierHandler(call(controller::alterTier)));
         handlers.add(new AlterBackupHandler(call(controller::alterBackup)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
-        handlers.add(new BalanceReportHandler(balance::describe, quorum::roll, lockedOut::among, health));
+        handlers.add(new BalanceReportHandler(
+                balance::describe, quorum::roll, lockedOut::among, health, () -> new NodeReportResponse()
+                        .clockNodeId(config.nodeId())
+                        .clockMs(clock.nowMs())));
         handlers.add(new AlterMoveJobHandler((context, request) -> controller.alterMoveJob(
                 request, clock.nowMs(), context.principal().text())));
         handlers.add(new DescribeMoveJobHandler(call(balance::describeJob)));

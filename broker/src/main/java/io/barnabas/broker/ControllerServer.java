@@ -53,6 +53,7 @@ import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.peer.LifelineConnections;
 import io.barnabas.broker.network.peer.PeerConnections;
 import io.barnabas.broker.network.peer.PeerSettings;
+import io.barnabas.broker.partition.DiskWatch;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.security.principal.ForwardedPrincipals;
@@ -66,6 +67,7 @@ import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.metadata.quorum.MetadataDamage;
 import io.barnabas.metadata.quorum.RaftTransport;
+import io.barnabas.storage.dir.DiskState;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
@@ -96,6 +98,7 @@ final class ControllerServer implements ControlPlane {
     private MetadataNode node;
     private MetadataFollower follower;
     private ControllerChannel channel;
+    private volatile DiskState diskState = DiskState.WORKING;
 
     ControllerServer(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
         this.config = config;
@@ -197,13 +200,7 @@ final class ControllerServer implements ControlPlane {
                 this::needsFeed,
                 failure -> onFatal.run());
         var active = new ActiveControllerChannel(
-                config.nodeId(),
-                () -> isWithoutLeader() ? follower.leaderId() : node.leaderId(),
-                local,
-                parts.add(connect()),
-                this::history,
-                timer,
-                Clock.SYSTEM);
+                config.nodeId(), this::activeId, local, parts.add(connect()), this::history, timer, Clock.SYSTEM);
         active.learnVotersFrom(() -> addresses(self));
         channel = transport == null ? local : active;
         network.serve(handlers, new FailureLog(), telemetry);
@@ -211,6 +208,9 @@ final class ControllerServer implements ControlPlane {
         telemetry.declare(QuorumProgress.of(node, config.nodeId(), Clock.SYSTEM::nanoTime));
         if (!config.isBroker()) {
             DamageReports.registerOfController(telemetry, this::damage, Clock.SYSTEM);
+        }
+        if (transport != null || hasOwnDisk()) {
+            watchDisk(timer);
         }
         security.started();
         if (first != null) {
@@ -252,6 +252,45 @@ final class ControllerServer implements ControlPlane {
         node.controller().reportTo(times);
         telemetry.declare(traffic);
         telemetry.declare(times);
+    }
+
+    private void watchDisk(WheelTimer timer) {
+        var watch = parts.add(new DiskWatch(
+                config.metadataLogDir(),
+                new RealDisk(),
+                DaemonThreads::new,
+                timer,
+                config.longValue("broker.session.timeout.ms")));
+        if (hasOwnDisk()) {
+            watch.reportTo(telemetry);
+        }
+        watch.start(Optional::empty, state -> {
+            diskState = state;
+            if (awaitsDisk()) {
+                follower.start();
+            }
+        });
+    }
+
+    private boolean hasOwnDisk() {
+        return !config.isBroker() || !config.logDirs().contains(config.metadataLogDir());
+    }
+
+    /** Such a voter learns nothing from the quorum, not even that its broker has given way. So it uses the feed. */
+    private boolean awaitsDisk() {
+        return diskState != DiskState.WORKING && node.leaderId() != config.nodeId();
+    }
+
+    private int activeId() {
+        int fromFeed = follower.leaderId();
+        return isWithoutLeader() || (awaitsDisk() && fromFeed != MetadataNode.Lead.NOBODY) ? fromFeed : node.leaderId();
+    }
+
+    @Override
+    public Optional<String> hungDisk() {
+        return hasOwnDisk() && diskState == DiskState.HUNG
+                ? Optional.of("The disk of the metadata directory " + config.metadataLogDir() + " hangs.")
+                : Optional.empty();
     }
 
     private void declareHeartbeats(Observers observers) {
@@ -308,7 +347,9 @@ final class ControllerServer implements ControlPlane {
      */
     private boolean needsFeed() {
         int leader = node.leaderId();
-        return leader == MetadataNode.Lead.NOBODY || leader != config.nodeId() && addresses.apply(leader) == null;
+        return leader == MetadataNode.Lead.NOBODY
+                || awaitsDisk()
+                || leader != config.nodeId() && addresses.apply(leader) == null;
     }
 
     /** This node was added to controller.quorum.voters of a cluster that existed already. */
@@ -356,7 +397,7 @@ final class ControllerServer implements ControlPlane {
                 () -> silentThreads(Health.PROBE_MS).map(CheckResult::fail).orElseGet(() -> CheckResult.pass("ok")),
                 () -> isWithoutLeader() && follower.leaderId() == MetadataNode.Lead.NOBODY
                         ? CheckResult.fail("No controller is active.")
-                        : CheckResult.pass("ready"),
+                        : hungDisk().map(CheckResult::fail).orElseGet(() -> CheckResult.pass("ready")),
                 pages::addTo);
     }
 

@@ -31,6 +31,7 @@ import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.time.ClusterClock;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.broker.time.WheelTimer;
 import io.barnabas.protocol.Uuid;
@@ -55,6 +56,7 @@ final class RealEnvironment implements BrokerEnvironment {
     private final Telemetry telemetry;
     private final ConnectionLimits limits;
     private final Disk disk = new RealDisk();
+    private final ClusterClock clock = new ClusterClock(Clock.SYSTEM);
     private final WheelTimer timer = new WheelTimer();
     private final StartedParts diskThreads = new StartedParts();
     private final PatternQueue patterns =
@@ -133,8 +135,8 @@ final class RealEnvironment implements BrokerEnvironment {
     }
 
     @Override
-    public Clock clock() {
-        return Clock.SYSTEM;
+    public ClusterClock clock() {
+        return clock;
     }
 
     @Override
@@ -189,6 +191,11 @@ final class RealEnvironment implements BrokerEnvironment {
     @Override
     public void maxConnections(int max) {
         limits.maxConnections(max);
+    }
+
+    @Override
+    public void closeConnections() {
+        network.closeConnections();
     }
 
     @Override

@@ -32,6 +32,8 @@ import io.barnabas.broker.handler.data.ListOffsetsHandler;
 import io.barnabas.broker.handler.data.NearestReplicas;
 import io.barnabas.broker.handler.data.OffsetForLeaderEpochHandler;
 import io.barnabas.broker.handler.data.ProduceHandler;
+import io.barnabas.broker.partition.DiskWatch;
+import io.barnabas.broker.partition.HungDisks;
 import io.barnabas.broker.partition.Maintenance;
 import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.partition.Partitions;
@@ -73,6 +75,7 @@ final class ReplicasPart implements BrokerPart {
     private final Compaction compaction;
 
     private final StallReports stallReports;
+    private final HungDisks hungDisks;
 
     /** Starts the threads for the replicas, and adds to {@code started} what must be closed. */
     ReplicasPart(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
@@ -118,6 +121,21 @@ final class ReplicasPart implements BrokerPart {
         stallReports = new StallReports(stalled, logs.clock());
         context.telemetry().healthSource(stallReports::addTo);
         started.add(new Maintenance(logs, partitions, stalled, maintenancePeriods(), timer, environment.threads()));
+        hungDisks = new HungDisks(workers, partitions, environment::closeConnections);
+        for (var directory : logs.directories()) {
+            var watch = new DiskWatch(
+                    directory.path(),
+                    environment.disk(),
+                    environment.threads(),
+                    timer,
+                    config.longValue("broker.session.timeout.ms"));
+            watch.reportTo(context.telemetry());
+            hungDisks.follow(directory, started.add(watch));
+        }
+    }
+
+    HungDisks hungDisks() {
+        return hungDisks;
     }
 
     FetchWatches fetchWatches() {

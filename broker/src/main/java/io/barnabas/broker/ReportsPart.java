@@ -50,7 +50,7 @@ final class ReportsPart implements BrokerPart {
                 context.controller(),
                 strays::count,
                 () -> Build.read().version(),
-                clock::nanoTime);
+                clock);
         handlers = List.of(reports, strays);
     }
 

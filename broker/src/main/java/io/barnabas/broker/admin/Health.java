@@ -11,6 +11,7 @@ import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.dir.DiskState;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.store.LogStore;
 
@@ -28,6 +29,7 @@ import io.barnabas.storage.store.LogStore;
  * @param lostAtStart the log directories that were already offline when the broker began to serve clients
  * @param serving whether the broker serves clients
  * @param storeTrouble what fails in tiered storage
+ * @param hungMetadataDisk says so if the metadata has a disk of its own, and that hangs
  * @param namesTopics false on a secured node, because anybody may read the checks
  */
 public record Health(
@@ -40,6 +42,7 @@ public record Health(
         BooleanSupplier serving,
         BooleanSupplier loadingSchemas,
         Supplier<Optional<String>> storeTrouble,
+        Supplier<Optional<String>> hungMetadataDisk,
         boolean namesTopics) {
     public static final long PROBE_MS = 2_000;
 
@@ -59,8 +62,8 @@ public record Health(
     }
 
     /**
-     * Fails while clients should not connect to this broker. A failed log directory is not a reason, because the
-     * partitions in the other directories are still available.
+     * Fails while clients should not connect to this broker. A log directory that has failed or hangs is not a
+     * reason while the partitions in the other directories are still available.
      */
     public CheckResult readyz() {
         return notReady().map(CheckResult::fail).orElseGet(() -> CheckResult.pass("ready" + notes()));
@@ -69,6 +72,10 @@ public record Health(
     private Optional<String> notReady() {
         if (!serving.getAsBoolean()) {
             return Optional.of("The broker is shutting down.");
+        }
+        var online = logs.directories().stream().filter(LogDirectory::isOnline).toList();
+        if (!online.isEmpty() && online.stream().allMatch(Health::hangs)) {
+            return Optional.of(notes().strip());
         }
         if (lifecycle.epoch() < 0) {
             return Optional.of("The broker is not registered with the controller.");
@@ -82,12 +89,18 @@ public record Health(
         return logs.offline().isEmpty() ? notLoaded() : Optional.empty();
     }
 
+    private static boolean hangs(LogDirectory directory) {
+        return directory.diskState() == DiskState.HUNG;
+    }
+
     /** Describes problems with disks and the store that do not make a check fail, each on its own line. */
     private String notes() {
         var notes = new StringBuilder();
         for (var directory : logs.directories()) {
             if (!directory.isOnline()) {
                 notes.append("\nThe log directory ").append(directory).append(" is offline; see the log.");
+            } else if (hangs(directory)) {
+                notes.append("\nThe disk of log directory ").append(directory).append(" hangs.");
             } else if (directory.reserve().refusesAll()) {
                 notes.append("\nThe disk of log directory ")
                         .append(directory)
@@ -98,6 +111,7 @@ public record Health(
                         .append(" is almost full. Records of clients are refused.");
             }
         }
+        hungMetadataDisk.get().ifPresent(sentence -> notes.append('\n').append(sentence));
         storeTrouble.get().ifPresent(trouble -> notes.append('\n').append(trouble));
         return notes.toString();
     }

@@ -20,9 +20,8 @@ import io.barnabas.storage.remote.NoSuchObjectException;
 
 /** Finds the backup that a restore means. It never guesses between two clusters. Blocks. */
 record BackupChoice(BackupStore store, MetadataImage image, BackupJobRequest request, RestoreFindings findings) {
-    static final Comparator<StoredBackup> NEWEST_FIRST = Comparator.comparingLong(
-                    (StoredBackup each) -> each.name().timeMs())
-            .reversed();
+    static final Comparator<StoredBackup> NEWEST_FIRST =
+            Comparator.comparingLong(StoredBackup::orderMs).reversed();
 
     StoredBackup choose() throws IOException {
         var all = store.list();

@@ -41,9 +41,10 @@ record BackupRetention(long delayMs, long days, long weeks) {
      * Returns the times of the backups that have expired.
      *
      * @param timesMs of all backups, in ascending order
+     * @param calendarMs the time by which days and weeks have passed
      * @param qualities is asked only about backups that are older than the delay
      */
-    List<Long> expired(List<Long> timesMs, long nowMs, Function<Long, Quality> qualities) {
+    List<Long> expired(List<Long> timesMs, long nowMs, long calendarMs, Function<Long, Quality> qualities) {
         var old = timesMs.stream().filter(timeMs -> nowMs - timeMs >= delayMs).toList();
         if (old.size() < 2) {
             return List.of();
@@ -53,8 +54,8 @@ record BackupRetention(long delayMs, long days, long weeks) {
         if (quality.lastIndexOf(Quality.DOUBTFUL) > quality.lastIndexOf(Quality.COMPLETE)) {
             kept.add(quality.lastIndexOf(Quality.DOUBTFUL));
         }
-        kept.addAll(firstOfPeriods(old, quality, nowMs, DAY_MS, days));
-        kept.addAll(firstOfPeriods(old, quality, nowMs, WEEK_MS, weeks));
+        kept.addAll(firstOfPeriods(old, quality, calendarMs, DAY_MS, days));
+        kept.addAll(firstOfPeriods(old, quality, calendarMs, WEEK_MS, weeks));
         var expired = new ArrayList<Long>();
         for (int i = 0; i < old.size(); i++) {
             if (!kept.contains(i)) {

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.time.ClusterClock;
 import io.barnabas.metadata.controller.RecordBatchCodec;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataImage;
@@ -30,6 +31,7 @@ import io.barnabas.protocol.tier.BackupData;
 import io.barnabas.protocol.tier.BackupData.BackupPage;
 import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.tier.GroupOffsetsData;
+import io.barnabas.protocol.tier.StoreLayout;
 import io.barnabas.protocol.tier.TierCodec;
 
 /**
@@ -119,7 +121,9 @@ final class BackupRun implements BackupTask {
 
     private CompletableFuture<BackupJobResponse> whileHeld() {
         heldSinceMs = context.steadyMs();
-        var result = readOffsets()
+        var result = context.threads()
+                .call(this::takeTime)
+                .thenCompose(this::readOffsets)
                 .thenCompose(done -> calls.newestImage())
                 .thenCompose(image -> ask(BackupAction.CHECK_HOLD).thenCompose(held -> upload(image)))
                 .thenCompose(this::store);
@@ -141,13 +145,23 @@ final class BackupRun implements BackupTask {
         return calls.controller(action, new AlterBackupRequest().holdId(holdId));
     }
 
-    private CompletableFuture<Void> readOffsets() {
+    /** Returns the time of this backup, and makes it the last in the order. Blocks. */
+    private long takeTime() throws IOException {
+        var tiers = context.cluster().image().tiers();
+        long nowMs = context.nowMs();
+        // The clock of this broker may be a little behind that of the last one.
+        long timeMs = tiers.newestBackup()
+                .map(last -> last.timeMs() + 1)
+                .filter(nextMs -> nextMs > nowMs && nextMs - nowMs <= ClusterClock.TOLERANCE_MS)
+                .orElse(nowMs);
+        new BackupStore(context.tier().store()).sortBefore(new StoreLayout(tiers.storeName()), timeMs);
+        return timeMs;
+    }
+
+    private CompletableFuture<Void> readOffsets(long timeMs) {
         step = "reading the offsets of the groups";
         var image = context.cluster().image();
-        // Names sort by time, also if the clock of this broker is behind that of the last one.
-        backup.timeMs(Math.max(
-                context.nowMs(),
-                image.tiers().newestBackup().map(last -> last.timeMs() + 1).orElse(0L)));
+        backup.timeMs(timeMs);
         var topic = image.topics().byName(GroupCoordinator.TOPIC);
         var shards = IntStream.range(0, topic == null ? 0 : topic.partitionCount())
                 .boxed()

@@ -1,10 +1,14 @@
 package io.barnabas.broker.backup;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.text.Size;
 import io.barnabas.protocol.heap.HeapShare;
@@ -27,9 +31,18 @@ record BackupStore(ObjectStore store) {
     private static final int MAX_LISTED = 100_000;
     private static final int MAX_DOWNLOADS = 4;
 
-    record StoredBackup(BackupName name, long sizeBytes) {}
+    private static final byte[] ORDER_TEXT =
+            "The name of this object says where a backup stands among the others, because a clock has gone back.\n"
+                    .getBytes(StandardCharsets.UTF_8);
 
-    /** The backups of all clusters, by cluster and then by time. */
+    record StoredBackup(BackupName name, long sizeBytes, List<BackupOrderNote> notes) {
+        /** Rises in the order in which a cluster has made its backups. It is their time, unless a clock was wrong. */
+        long orderMs() {
+            return notes.stream().mapToLong(BackupOrderNote::orderMs).reduce(name.timeMs(), Math::min);
+        }
+    }
+
+    /** The backups of all clusters, by cluster and then oldest first. */
     List<StoredBackup> list() throws IOException {
         return list(StoreLayout.BACKUPS);
     }
@@ -40,17 +53,46 @@ record BackupStore(ObjectStore store) {
     }
 
     private List<StoredBackup> list(String folder) throws IOException {
-        var found = new ArrayList<StoredBackup>();
+        var sizes = new LinkedHashMap<BackupName, Long>();
+        var notes = new ArrayList<BackupOrderNote>();
         store.list(folder, page -> {
-            page.forEach(object -> BackupName.ofKey(object.key())
-                    .ifPresent(name -> found.add(new StoredBackup(name, object.sizeBytes()))));
-            if (found.size() > MAX_LISTED) {
+            for (var object : page) {
+                BackupName.ofKey(object.key()).ifPresent(name -> sizes.put(name, object.sizeBytes()));
+                BackupOrderNote.ofKey(object.key()).ifPresent(notes::add);
+            }
+            if (Math.max(sizes.size(), notes.size()) > MAX_LISTED) {
                 throw new IOException(
                         "The store has more than " + MAX_LISTED + " backups. Delete those of clusters that are gone");
             }
             return true;
         });
-        return found;
+        var notesOf = notes.stream().collect(Collectors.groupingBy(BackupOrderNote::backup));
+        return sizes.entrySet().stream()
+                .map(each -> new StoredBackup(
+                        each.getKey(), each.getValue(), notesOf.getOrDefault(each.getKey(), List.of())))
+                .sorted(Comparator.comparing((StoredBackup each) -> each.name.cluster())
+                        .thenComparingLong(StoredBackup::orderMs))
+                .toList();
+    }
+
+    /** Makes all backups of a cluster sort before one with this time. A failure leaves them in their order. */
+    void sortBefore(StoreLayout layout, long timeMs) throws IOException {
+        var listed = list(layout);
+        for (int i = 0; i < listed.size(); i++) {
+            long latestMs = timeMs - listed.size() + i;
+            if (listed.get(listed.size() - 1).orderMs() >= timeMs
+                    && listed.get(i).orderMs() > latestMs) {
+                store.put(new BackupOrderNote(listed.get(i).name, latestMs).key(), ORDER_TEXT);
+            }
+        }
+    }
+
+    void delete(StoredBackup backup) throws IOException {
+        // Without its notes, a backup could pass for the newest.
+        store.delete(List.of(backup.name.key()));
+        for (var note : backup.notes) {
+            store.delete(List.of(note.key()));
+        }
     }
 
     void write(BackupName name, BackupData backup) throws IOException {

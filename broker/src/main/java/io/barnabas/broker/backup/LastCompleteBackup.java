@@ -45,8 +45,14 @@ final class LastCompleteBackup {
 
     /** Blocks. The time is only an upper limit, because the metadata of release 0.4.0 calls every backup complete. */
     static LastCompleteBackup find(BackupStore store, StoreLayout layout, long timeMs) throws IOException {
-        var candidates = store.list(layout).stream()
-                .filter(each -> each.name().timeMs() <= timeMs)
+        var listed = store.list(layout);
+        long latestMs = listed.stream()
+                .filter(each -> each.name().timeMs() == timeMs)
+                .mapToLong(BackupStore.StoredBackup::orderMs)
+                .findAny()
+                .orElse(timeMs);
+        var candidates = listed.stream()
+                .filter(each -> each.orderMs() <= latestMs)
                 .sorted(BackupChoice.NEWEST_FIRST)
                 .toList();
         for (var candidate : candidates) {

@@ -2,7 +2,6 @@ package io.barnabas.broker.backup;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,10 +79,9 @@ final class LossAdvice {
 
     private Optional<String> olderWholeBackup() throws IOException {
         var store = new BackupStore(context.tier().store());
-        var older = store.list().stream()
-                .filter(each -> each.name().cluster().equals(backup.cluster())
-                        && each.name().timeMs() < backup.timeMs())
-                .sorted(Comparator.comparingLong(each -> -each.name().timeMs()))
+        var older = store.list(backup.layout()).stream()
+                .takeWhile(each -> !each.name().equals(backup))
+                .sorted(BackupChoice.NEWEST_FIRST)
                 .limit(MAX_OLDER_BACKUPS)
                 .toList();
         IOException failure = null;

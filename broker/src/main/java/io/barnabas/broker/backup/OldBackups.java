@@ -3,6 +3,7 @@ package io.barnabas.broker.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -12,9 +13,12 @@ import io.barnabas.broker.tier.StoreProblems.StoreWork;
 import io.barnabas.metadata.image.NewestBackup;
 import io.barnabas.protocol.tier.BackupName;
 import io.barnabas.protocol.tier.TierPointer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Deletes the backups that have expired, which frees their uploads. Only the first active broker does. */
 final class OldBackups {
+    private static final Logger LOG = LoggerFactory.getLogger(OldBackups.class);
     private static final String SUBJECT = "old backups";
     private static final long MIN_TICK_MS = 500;
     private static final long MAX_TICK_MS = 5_000;
@@ -69,26 +73,45 @@ final class OldBackups {
 
     private void deleteExpired(NewestBackup newest) throws IOException {
         var layout = context.tiers().mark().verify();
-        var retention = context.tiers()
-                .retention()
-                .settle(layout)
-                .map(BackupRetention::of)
-                .orElse(null);
+        var retention = context.tiers().retention().settle(layout).orElse(null);
         if (retention == null) {
             return;
         }
-        var byTime = new TreeMap<Long, StoredBackup>();
-        store.list(layout).forEach(backup -> byTime.put(backup.name().timeMs(), backup));
+        var listed = store.list(layout);
+        var clock = context.tiers().expiryClock();
+        clock.noteBackups(listed.stream().map(StoredBackup::orderMs).toList());
+        var byTime = byTime(listed);
         var timesMs = List.copyOf(byTime.keySet());
         var damage = new KnownDamage(store.store());
-        for (long timeMs : retention.expired(timesMs, context.nowMs(), each -> quality(byTime.get(each), damage))) {
+        var expired = BackupRetention.of(retention)
+                .expired(timesMs, clock.delayMs(), clock.calendarMs(), each -> quality(byTime.get(each), damage));
+        for (long timeMs : expired) {
             var name = byTime.get(timeMs).name();
             // A backup that is being made may take over pointers from the last complete one.
-            if (timeMs != newest.timeMs() && timeMs != newest.completeTimeMs() && !isBeingRestored(name)) {
-                context.tier().store().delete(List.of(name.key()));
+            if (name.timeMs() != newest.timeMs()
+                    && name.timeMs() != newest.completeTimeMs()
+                    && !isBeingRestored(name)) {
+                store.delete(byTime.get(timeMs));
+                LOG.info("Deleted the backup {}, which has expired", name.name());
             }
         }
         notes.delete(layout, damage);
+    }
+
+    /**
+     * The times by which the backups expire, which rise in their order. One that is dated in the future counts as made
+     * just before its successor, and one whose clock was behind just after its predecessor.
+     */
+    private SortedMap<Long, StoredBackup> byTime(List<StoredBackup> oldestFirst) {
+        var byTime = new TreeMap<Long, StoredBackup>();
+        long nowMs = context.nowMs();
+        for (var backup : oldestFirst) {
+            long timeMs = backup.name().timeMs() > nowMs
+                    ? backup.orderMs()
+                    : backup.name().timeMs();
+            byTime.put(byTime.isEmpty() ? timeMs : Math.max(timeMs, byTime.lastKey() + 1), backup);
+        }
+        return byTime;
     }
 
     /** If the store fails, nothing is known, and nothing is deleted. */

@@ -1,7 +1,6 @@
 package io.barnabas.broker.backup;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -86,7 +85,7 @@ final class VerifyRun implements BackupTask {
                 .filter(each -> wantedName.isEmpty()
                         ? each.name().cluster().equals(ownCluster)
                         : each.name().name().equals(wantedName))
-                .max(Comparator.comparingLong(each -> each.name().timeMs()))
+                .min(BackupChoice.NEWEST_FIRST)
                 .orElseThrow(() -> BackupFailures.refusal(
                         (wantedName.isEmpty() ? "This cluster has no backup." : "There is no such backup.")
                                 + " \"barnabas backup --list\" shows those that --backup can name."));

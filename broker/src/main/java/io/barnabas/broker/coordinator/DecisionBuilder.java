@@ -22,6 +22,11 @@ public final class DecisionBuilder {
         return now.epochMs();
     }
 
+    /** Wall-clock time, for retention. */
+    public long expiryMs() {
+        return now.expiryMs();
+    }
+
     /** The time of the steady clock {@code delayMs} from now, for timers. */
     public long steadyMsIn(long delayMs) {
         return now.steadyMs() + delayMs;

@@ -142,7 +142,7 @@ public final class GroupCoordinator {
                 partitions,
                 readers,
                 timer,
-                () -> new Moment(clock.nowMs(), clock.steadyMs()),
+                () -> new Moment(clock.nowMs(), clock.steadyMs(), clock.expiryMs()),
                 config.intValue("offsets.commit.timeout.ms"),
                 observer);
         partitions.listen(host);

@@ -137,6 +137,11 @@ public final class NetworkServer implements AutoCloseable {
         return requestThreads.stall();
     }
 
+    /** Closes the connections, and goes on accepting new ones. Does not block. */
+    public void closeConnections() {
+        open.forEach(channel -> channel.close());
+    }
+
     /** Stops accepting and ends all connections. */
     @Override
     public void close() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.storage.dir.DiskState;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
@@ -307,8 +308,10 @@ final class LeaderReplica {
         completeDeletions();
         var isr = known.wantedIsr(partition.log().view(), partition.minInsyncReplicas());
         var pending = partition.leadership().pending();
-        // A larger ISR may end the reassignment.
-        acks.delay(pending.handoverRequested() || (pending.removesLeader() && known.isGrowing(isr)));
+        // A larger ISR may end the reassignment. A leader whose disk hangs is replaced without being asked.
+        acks.delay(pending.handoverRequested()
+                || (pending.removesLeader() && known.isGrowing(isr))
+                || partition.log().directory().diskState() != DiskState.WORKING);
         completeDelayedAcks();
         if (isr != null && acks.areDelayed()) {
             isr = known.withoutEarlyJoins(isr, acks.acknowledgedEnd());

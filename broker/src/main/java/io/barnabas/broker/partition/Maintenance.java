@@ -134,7 +134,7 @@ public final class Maintenance implements AutoCloseable {
     private void applyRetention(Partition partition) {
         try {
             var log = partition.log();
-            long upTo = partition.deletableUpTo(logs.clock().nowMs());
+            long upTo = partition.deletableUpTo(logs.clock().expiryMs());
             var view = log.view();
             if (upTo > view.segment(0).baseOffset() && upTo >= view.segmentEndOffset(0)) {
                 deleteSoon(partition, log, upTo);

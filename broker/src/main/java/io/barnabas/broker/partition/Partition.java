@@ -56,6 +56,9 @@ public final class Partition {
     private volatile TieredReplica tier;
 
     private volatile Leadership leadership = Leadership.NONE;
+    /** The leader epoch in the newest metadata, which the worker may not have applied yet. */
+    private volatile int orderedEpoch = -1;
+
     private volatile boolean hasLostRecords;
     private volatile EpochLimit removalLimit = EpochLimit.NONE;
     private volatile int minInsyncReplicas;
@@ -196,6 +199,15 @@ public final class Partition {
 
     public Leadership leadership() {
         return leadership;
+    }
+
+    void orderedEpoch(int epoch) {
+        orderedEpoch = epoch;
+    }
+
+    /** Whether {@link #leadership} is outdated, and stays so until the worker's disk answers. Any thread. */
+    public boolean isStuckInOldEpoch() {
+        return orderedEpoch > leadership.epoch() && worker.isStalled();
     }
 
     /** Makes the changes to the log that its leader demands, if that is another broker. */

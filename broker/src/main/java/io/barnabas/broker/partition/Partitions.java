@@ -142,6 +142,10 @@ public final class Partitions {
     public void createOrUpdate(
             TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas, TierState tier) {
         var order = new Order(id, leadership, config, minInsyncReplicas, tier);
+        var partition = online.get(order.name());
+        if (partition != null && partition.id().equals(id)) {
+            partition.orderedEpoch(leadership.epoch());
+        }
         workers.change(order.name(), () -> carryOut(order));
     }
 

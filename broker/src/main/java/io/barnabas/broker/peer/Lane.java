@@ -16,6 +16,8 @@ public enum Lane {
     BACKUP,
     /** The batches that a damaged replica needs from another. */
     REPAIR,
+    /** Comparisons of the clocks. An answer may wait for the threads of long requests. */
+    CLOCKS,
     /** Requests with large responses, or large requests: records and snapshots. */
     BULK
 }

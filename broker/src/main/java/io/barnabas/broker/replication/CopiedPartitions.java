@@ -191,7 +191,14 @@ final class CopiedPartitions {
      * Whether a request may name a partition. It must not if this broker cannot store more records, or could not flush
      * those that it has. Otherwise the leader would count this replica as in sync.
      */
-    static boolean isReady(Partition partition) {
-        return !partition.isDiskFull() && !partition.awaitsFlush();
+    boolean isReady(Partition partition) {
+        return !partition.isDiskFull() && !partition.awaitsFlush() && !staysOutOfSync(partition);
+    }
+
+    /** A replica whose disk has hung would join the ISR and leave it again. It joins only if producers need it. */
+    private boolean staysOutOfSync(Partition partition) {
+        return partition.log().directory().diskState().hasHung()
+                && !partition.leadership().isr().contains(settings.brokerId())
+                && partition.insyncReplicas() >= partition.minInsyncReplicas();
     }
 }

@@ -474,7 +474,7 @@ final class ReplicaFetcher {
     }
 
     private void resume(FollowedPartition copy) {
-        if (!CopiedPartitions.isReady(copy.partition) && copy.isCurrent()) {
+        if (!partitions.isReady(copy.partition) && copy.isCurrent()) {
             if (copy.partition.awaitsFlush()) {
                 copy.partition.flushAgain();
             }

@@ -41,6 +41,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
     private final LeaderServices services;
     private final RemoteReader reader;
     private final RetentionRounds noting;
+    private final StoreExpiryClock expiryClock;
     private final RetiredFolders retired;
     private final SweepRounds sweeps;
     private final List<StoreThreads> allThreads;
@@ -98,7 +99,8 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
         reader = new RemoteReader(context, directories, readers, searchers);
         var guard = new DeletionGuard(context, mark, retention, expirers, backups);
         noting = new RetentionRounds(context, guard);
-        retired = new RetiredFolders(context, guard);
+        expiryClock = new StoreExpiryClock(context.clock());
+        retired = new RetiredFolders(context, guard, expiryClock);
         sweeps = new SweepRounds(context, guard);
     }
 
@@ -118,6 +120,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
         try {
             services.mark().tick();
             noting.tick();
+            expiryClock.look(services.retention().last());
             retired.tick();
             context.counts().forgetDeleted(context.image().get());
             reader.cache().tick();
@@ -141,6 +144,10 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
 
     public RetentionNotes retention() {
         return services.retention();
+    }
+
+    public StoreExpiryClock expiryClock() {
+        return expiryClock;
     }
 
     /** Empty if the cluster has no complete backup. */

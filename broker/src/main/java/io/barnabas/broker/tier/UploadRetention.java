@@ -65,7 +65,7 @@ final class UploadRetention {
         if (!isWhole() || !applies()) {
             return 0;
         }
-        long start = replica.log().deletableUpTo(context.clock().nowMs());
+        long start = replica.log().deletableUpTo(context.clock().expiryMs());
         // If local retention has come between, this is the new local start, and the uploads before it would be lost.
         return isWhole() ? start : 0;
     }
@@ -91,7 +91,7 @@ final class UploadRetention {
                 config.retentionMs(),
                 config.retentionBytes(),
                 now.sizeBytes() + view.bytesFrom(now.endOffset()),
-                context.clock().nowMs());
+                context.clock().expiryMs());
         var uploaded = context.uploaded(now);
         var byTime = retention.keepsByTime(first) ? Optional.of(first) : uploaded.first(retention::keepsByTime);
         var bySize = retention.keepsBySize(first, first)

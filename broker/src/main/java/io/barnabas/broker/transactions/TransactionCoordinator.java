@@ -112,7 +112,7 @@ public final class TransactionCoordinator {
                 partitions,
                 readers,
                 timer,
-                () -> new Moment(clock.nowMs(), clock.steadyMs()),
+                () -> new Moment(clock.nowMs(), clock.steadyMs(), clock.expiryMs()),
                 COMMIT_MS,
                 new MarkerOrders());
     }

@@ -265,8 +265,12 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     CompletableFuture<ErrorCode> produce(int nodeId, Uuid topicId, String value, int acks) {
+        return produce(nodeId, topicId, value, acks, events.nowMs());
+    }
+
+    CompletableFuture<ErrorCode> produce(int nodeId, Uuid topicId, String value, int acks, long timestampMs) {
         var target = new Target(TOPIC, topicId, 0, null);
-        var request = target.produce(events.nowMs(), (short) acks, -1, (short) -1, -1, List.of(value));
+        var request = target.produce(timestampMs, (short) acks, -1, (short) -1, -1, List.of(value));
         return this.<ProduceResponse>send(nodeId, request, Target.PRODUCE_VERSION)
                 .thenApply(response -> ErrorCode.of(
                         response.responses().get(0).partitionResponses().get(0).errorCode()));

@@ -10,6 +10,9 @@ interface Fault {
         var all = new ArrayList<Fault>(List.of(NodeFault.values()));
         all.add(new OldVolume());
         all.addAll(List.of(AddressChange.values()));
+        all.add(new FailingLookups());
+        all.addAll(List.of(HungDisk.values()));
+        all.addAll(List.of(ClockLeap.values()));
         all.add(new ConnectionLimit());
         all.add(new ProxyRestart());
         all.addAll(List.of(PowerCut.values()));

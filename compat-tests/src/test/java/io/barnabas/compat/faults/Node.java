@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,8 @@ final class Node implements AutoCloseable {
 
     private final HostsFile hosts;
     private final List<Proxy> proxies = new ArrayList<>();
+
+    private final Map<String, String> environment = new HashMap<>();
 
     private int host;
     private Process broker;
@@ -78,6 +81,25 @@ final class Node implements AutoCloseable {
         for (int port : List.of(PORT, CONTROLLER_PORT)) {
             proxies.add(new Proxy(Network.proxyIp(id), ip(), port));
         }
+    }
+
+    /** Makes {@link #diskSwitch} work from the next start on. */
+    void installDiskSwitch() throws IOException {
+        environment.putAll(
+                diskSwitch().install(home.toRealPath().resolve("disk-").toString()));
+    }
+
+    DiskSwitch diskSwitch() {
+        return new DiskSwitch(home);
+    }
+
+    /** Makes {@link #clockSwitch} work from the next start on. */
+    void installClockSwitch() throws IOException {
+        environment.putAll(clockSwitch().install());
+    }
+
+    ClockSwitch clockSwitch() {
+        return new ClockSwitch(home);
     }
 
     List<Proxy> proxies() {
@@ -191,6 +213,7 @@ final class Node implements AutoCloseable {
         var command = product.command(configFile(), List.of("-Xmx256m", hosts.jvmOption()), true);
         command.command().addAll(0, List.of("nsenter", "-n", "-t", Long.toString(namespace.pid())));
         command.environment().put("LOG_DIR", home.resolve("logs").toString());
+        command.environment().putAll(environment);
         broker = TestProcesses.start(
                 command.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile())));
     }

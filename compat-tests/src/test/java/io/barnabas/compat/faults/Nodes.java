@@ -77,6 +77,10 @@ final class Nodes implements AutoCloseable {
             nodes.add(new Node(product, id, COUNT, home.resolve("node-" + id), settings, security));
             if (setup == Setup.PROXIES) {
                 node(id).addProxies();
+            } else if (setup == Setup.HANGING_DISKS) {
+                node(id).installDiskSwitch();
+            } else if (setup == Setup.SETTABLE_CLOCKS) {
+                node(id).installClockSwitch();
             }
         }
         HostsFile.ofClients().write(nodes);

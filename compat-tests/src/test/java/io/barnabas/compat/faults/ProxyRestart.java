@@ -1,11 +1,6 @@
 package io.barnabas.compat.faults;
 
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** The proxies in front of a live node are down for a moment. From outside, that looks like a killed process. */
@@ -26,7 +21,7 @@ final class ProxyRestart implements Fault {
 
     @Override
     public void cause(Scene scene) throws Exception {
-        var before = leaders(scene);
+        var before = scene.leaders();
         var proxies = scene.victims().stream()
                 .flatMap(node -> node.proxies().stream())
                 .toList();
@@ -38,26 +33,7 @@ final class ProxyRestart implements Fault {
             proxy.start();
         }
         scene.awaitSteps();
-
-        var changed = leaders(scene);
-        changed.removeAll(before);
-        if (!changed.isEmpty()) {
-            throw new IOException("A live node was fenced or replaced. "
-                    + History.shortened("New leaders", new ArrayList<>(changed)).get(0));
-        }
-    }
-
-    /** The epochs also show a leader that has moved and come back, or a node that was fenced only for a moment. */
-    private static Set<String> leaders(Scene scene) throws Exception {
-        var quorum = scene.nodes().quorum();
-        var leaders = new TreeSet<>(List.of("controller " + quorum.leaderId() + " in epoch " + quorum.leaderEpoch()));
-        try (var probe = Probe.of(scene.nodes().node(quorum.leaderId()))) {
-            for (var partition : probe.partitions()) {
-                leaders.add(partition.topicPartition + " on node " + partition.leaderId.orElse(-1) + " in epoch "
-                        + partition.leaderEpoch.orElseThrow());
-            }
-        }
-        return leaders;
+        scene.requireLeaders(before);
     }
 
     @Override

@@ -1,9 +1,13 @@
 package io.barnabas.compat.faults;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,6 +39,29 @@ record Scene(Nodes nodes, Target target, List<Node> victims, Map<String, Workloa
                 long steps = workload.getValue().history.steps() - before;
                 return steps >= STEPS ? Optional.empty() : Optional.of(steps + " steps");
             });
+        }
+    }
+
+    /** The epochs also show a leader that has moved and come back, or a node that was fenced only for a moment. */
+    Set<String> leaders() throws Exception {
+        var quorum = nodes.quorum();
+        var leaders = new TreeSet<>(List.of("controller " + quorum.leaderId() + " in epoch " + quorum.leaderEpoch()));
+        try (var probe = Probe.of(nodes.node(quorum.leaderId()))) {
+            for (var partition : probe.partitions()) {
+                leaders.add(partition.topicPartition + " on node " + partition.leaderId.orElse(-1) + " in epoch "
+                        + partition.leaderEpoch.orElseThrow());
+            }
+        }
+        return leaders;
+    }
+
+    /** Throws unless the {@link #leaders} are still these. */
+    void requireLeaders(Set<String> before) throws Exception {
+        var changed = leaders();
+        changed.removeAll(before);
+        if (!changed.isEmpty()) {
+            throw new IOException("A live node was fenced or replaced. "
+                    + History.shortened("New leaders", new ArrayList<>(changed)).get(0));
         }
     }
 

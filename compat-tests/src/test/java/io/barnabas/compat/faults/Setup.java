@@ -11,6 +11,15 @@ enum Setup {
             "broker.session.timeout.ms", "9000",
             "controller.quorum.fetch.timeout.ms", "9000",
             "replica.lag.time.max.ms", "9000")),
+    /** No follower leaves the ISR soon for its lag alone. */
+    HANGING_DISKS(Map.of("replica.lag.time.max.ms", "30000")),
+    /** Whatever expires does so within a second. */
+    SETTABLE_CLOCKS(Map.of(
+            "log.initial.task.delay.ms", "0",
+            "log.retention.check.interval.ms", "500",
+            "offsets.retention.check.interval.ms", "500",
+            "producer.id.expiration.check.interval.ms", "500",
+            "transaction.remove.expired.transaction.cleanup.interval.ms", "500")),
     FSYNC(Map.of("durability", "fsync")),
     /** Its fault turns eligible leader replicas off, so no other fault may get this cluster. */
     FSYNC_WITHOUT_ELR(FSYNC.settings),

@@ -87,10 +87,11 @@ final class BackupDecider {
                         .isEmpty()) {
             throw new IllegalArgumentException("The request names no backup of this cluster.");
         }
-        // The sweepers may have acted on the index of the newest one.
+        // The sweepers may have acted on the index of the newest one. Its time may be that of a wrong clock.
         boolean isOvertaken = image.tiers()
                 .newestBackup()
-                .filter(newest -> newest.metadataIndex() > backup.metadataIndex() || newest.timeMs() > backup.timeMs())
+                .filter(newest -> newest.metadataIndex() > backup.metadataIndex()
+                        || (newest.metadataIndex() == backup.metadataIndex() && newest.timeMs() > backup.timeMs()))
                 .isPresent();
         return isOvertaken
                 ? refused(ErrorCode.INVALID_UPDATE_VERSION, "A newer backup was completed meanwhile.")

@@ -149,6 +149,8 @@ public final class Controller implements AutoCloseable {
     private TokenSweep sweep;
 
     private long nextSweepMs = NEVER;
+    /** The time of day minus the steady time, when a sweep was last due. */
+    private long sweptOffsetMs;
 
     private record TokenSweep(long intervalMs, LongSupplier wallClockMs) {}
 
@@ -469,6 +471,7 @@ public final class Controller implements AutoCloseable {
         queue.addTask(() -> {
             sweep = new TokenSweep(intervalMs, wallClockMs);
             nextSweepMs = clockMs.getAsLong() + intervalMs;
+            sweptOffsetMs = wallClockMs.getAsLong() - clockMs.getAsLong();
         });
     }
 
@@ -739,8 +742,11 @@ public final class Controller implements AutoCloseable {
             return;
         }
         nextSweepMs = clockMs.getAsLong() + sweep.intervalMs();
+        // A clock that has leapt ahead counts only if the next sweep finds it still there.
+        long offsetMs = sweep.wallClockMs().getAsLong() - clockMs.getAsLong();
         var decision =
-                TokensDecider.sweep(uncommitted.image(), sweep.wallClockMs().getAsLong());
+                TokensDecider.sweep(uncommitted.image(), clockMs.getAsLong() + Math.min(offsetMs, sweptOffsetMs));
+        sweptOffsetMs = offsetMs;
         if (decision.note() != null) {
             LOG.info(decision.note());
         }

@@ -22,7 +22,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * Keeps partitions writable while a disk is full: FullLogDirs (API 1004, v0), which is our own. Replicas that have
  * space take over the leadership. A replica that can write nothing also leaves the in-sync replicas if enough others
  * are in sync, so that producers do not wait for it. If no replica has space, everything stays as it is, and records
- * can still be read. A leader whose log stays damaged gives way likewise.
+ * can still be read. A replica whose disk hangs, and a leader whose log stays damaged, give way likewise.
  */
 final class FullDisksDecider {
     private final EffectiveConfigs configs;
@@ -46,25 +46,25 @@ final class FullDisksDecider {
                 request.damagedReplicas().stream()
                         .map(each -> new PartitionId(each.topicId(), each.partitionIndex()))
                         .collect(Collectors.toCollection(LinkedHashSet::new)));
+        sessions.waiting(image.cluster().broker(broker), request.slowLogDirs(), request.hungLogDirs());
         var records = new ArrayList<ApiMessage>();
-        if (!request.almostFullLogDirs().isEmpty() || !request.fullLogDirs().isEmpty()) {
+        if (!request.almostFullLogDirs().isEmpty()
+                || !request.fullLogDirs().isEmpty()
+                || !request.hungLogDirs().isEmpty()) {
             replicas.forEach(image, broker, (topic, partition) -> {
-                var directory = partition.directoryOf(broker);
-                boolean isFull = request.fullLogDirs().contains(directory);
-                if (isFull || request.almostFullLogDirs().contains(directory)) {
-                    var change = relieve(image, topic, partition, broker, isFull);
-                    if (change != null) {
-                        records.add(change);
-                    }
+                var change = relieve(image, topic, partition, request);
+                if (change != null) {
+                    records.add(change);
                 }
             });
         }
+        var trouble = request.hungLogDirs().isEmpty() ? " is full" : " hangs";
         return Decision.divisible(
                 records,
                 new FullLogDirsResponse(),
                 records.isEmpty()
                         ? null
-                        : "A disk of broker " + broker + " is full, so " + records.size()
+                        : "A disk of broker " + broker + trouble + ", so " + records.size()
                                 + " partitions continue on other brokers");
     }
 
@@ -98,19 +98,41 @@ final class FullDisksDecider {
 
     /** @return null if the partition stays as it is */
     private PartitionChangeRecord relieve(
-            MetadataImage image, TopicImage topic, PartitionImage partition, int broker, boolean isFull) {
+            MetadataImage image, TopicImage topic, PartitionImage partition, FullLogDirsRequest report) {
+        int broker = report.brokerId();
         if (partition.leader() == PartitionImage.NO_LEADER || !partition.isr().contains(broker)) {
             return null;
         }
+        var directory = partition.directoryOf(broker);
+        boolean isFull = report.fullLogDirs().contains(directory);
+        if (isFull || report.almostFullLogDirs().contains(directory)) {
+            return giveWay(image, topic, partition, broker, isFull, replica -> true);
+        }
+        // The disks of one storage system hang together, but their brokers do not report that at the same moment.
+        IntPredicate isPrompt = replica -> takesRecords(image, partition, replica)
+                && !sessions.isSlow(image.cluster().broker(replica), partition.directoryOf(replica));
+        return report.hungLogDirs().contains(directory)
+                ? giveWay(image, topic, partition, broker, true, isPrompt)
+                : null;
+    }
+
+    /** @return null if the partition stays as it is */
+    private PartitionChangeRecord giveWay(
+            MetadataImage image,
+            TopicImage topic,
+            PartitionImage partition,
+            int broker,
+            boolean writesNothing,
+            IntPredicate isFit) {
         boolean leads = partition.leader() == broker;
-        int next = leads ? successor(image, partition, broker, replica -> true) : partition.leader();
+        int next = leads ? successor(image, partition, broker, isFit) : partition.leader();
         var others = Elections.without(partition.isr(), broker);
-        boolean leaves = isFull && others.size() >= configs.minInsyncReplicas(image, topic, partition, others);
-        if (next == PartitionImage.NO_LEADER || !leads && !leaves) {
+        boolean leaves = writesNothing && others.size() >= configs.minInsyncReplicas(image, topic, partition, others);
+        if (next == PartitionImage.NO_LEADER || !isFit.test(next) || !leads && !leaves) {
             return null;
         }
         // Even if the leader stays, this starts a new leader epoch, in which the leader does not know yet how far this
-        // replica is. The replica gets in sync again when it has space and fetches records.
+        // replica is. The replica gets in sync again when its disk lets it fetch records.
         var change = new PartitionChangeRecord()
                 .topicId(topic.id())
                 .partitionId(partition.partition())
@@ -123,7 +145,7 @@ final class FullDisksDecider {
             if (replica != broker
                     && partition.isr().contains(replica)
                     && image.cluster().isActive(replica)
-                    && hasSpace(image, partition, replica)
+                    && takesRecords(image, partition, replica)
                     && isFit.test(replica)) {
                 return replica;
             }
@@ -131,9 +153,9 @@ final class FullDisksDecider {
         return PartitionImage.NO_LEADER;
     }
 
-    private boolean hasSpace(MetadataImage image, PartitionImage partition, int replica) {
+    private boolean takesRecords(MetadataImage image, PartitionImage partition, int replica) {
         var broker = image.cluster().broker(replica);
         var directory = partition.directoryOf(replica);
-        return DirectoryIds.isOnline(directory, broker.directories()) && sessions.hasSpace(broker, directory);
+        return DirectoryIds.isOnline(directory, broker.directories()) && sessions.takesRecords(broker, directory);
     }
 }

@@ -39,6 +39,10 @@ final class Sessions {
         long shutdownIndex = -1;
         /** The log directories whose disks are full or almost full. */
         Set<Uuid> fullDirectories = Set.of();
+        /** The log directories whose disks hang. */
+        Set<Uuid> hungDirectories = Set.of();
+        /** Those whose disks may hang soon, or again. */
+        Set<Uuid> slowDirectories = Set.of();
         /** The replicas that lack records, and could not repair themselves. */
         Set<PartitionId> damaged = Set.of();
 
@@ -183,9 +187,20 @@ final class Sessions {
                 Stream.concat(almostFull.stream(), full.stream()).collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Like {@link #full}, for disks that make writes wait. */
+    void waiting(BrokerImage broker, List<Uuid> slow, List<Uuid> hung) {
+        of(broker).slowDirectories = Set.copyOf(slow);
+        of(broker).hungDirectories = Set.copyOf(hung);
+    }
+
     /** Whether a replica in this log directory can take the records of clients, as far as its disk matters. */
-    boolean hasSpace(BrokerImage broker, Uuid directory) {
-        return !of(broker).fullDirectories.contains(directory);
+    boolean takesRecords(BrokerImage broker, Uuid directory) {
+        return !of(broker).fullDirectories.contains(directory)
+                && !of(broker).hungDirectories.contains(directory);
+    }
+
+    boolean isSlow(BrokerImage broker, Uuid directory) {
+        return of(broker).slowDirectories.contains(directory);
     }
 
     /** Remembers the damaged replicas of a broker, instead of those that it reported before. */
@@ -197,12 +212,12 @@ final class Sessions {
         return of(broker).damaged;
     }
 
-    /** Whether the preferred replica has disk space and all its records. Otherwise it would lose the leadership again at once. */
+    /** Whether the preferred replica has a working disk with space, and all its records. Otherwise it would lose the leadership again at once. */
     boolean preferredCanStay(MetadataImage image, TopicImage topic, PartitionImage partition) {
         int preferred = partition.replicas().get(0);
         var broker = image.cluster().broker(preferred);
         return broker == null
-                || (hasSpace(broker, partition.directoryOf(preferred))
+                || (takesRecords(broker, partition.directoryOf(preferred))
                         && !damaged(broker).contains(new PartitionId(topic.id(), partition.partition())));
     }
 

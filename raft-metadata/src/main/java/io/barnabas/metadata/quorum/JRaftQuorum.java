@@ -29,6 +29,7 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
@@ -55,6 +56,7 @@ public final class JRaftQuorum implements Quorum {
     private static final byte[] NO_CONTEXT = {};
     private static final long NO_TIMEOUT = -1;
     private static final long SAVE_PAUSE_MS = 200;
+    private static final int MAX_UNWRITTEN = JRaftOptions.RING_ENTRIES / 2;
     private static final int APPEND_THREADS = 2;
     private static final int APPENDS_WAITING = 4_096;
 
@@ -462,6 +464,7 @@ public final class JRaftQuorum implements Quorum {
             room.release();
             if (error == null && fold.voters().size() > 1) {
                 notifyFollowers();
+                resignIfDiskIsBehind(index);
             }
         });
         try {
@@ -473,6 +476,17 @@ public final class JRaftQuorum implements Quorum {
             failUnderWay();
         }
         return stage;
+    }
+
+    /**
+     * The other voters commit without a leader whose disk hangs, but only until JRaft's queue for that disk is full. It
+     * resigns no earlier, because JRaft then blocks on this node until the new term is on the disk.
+     */
+    private void resignIfDiskIsBehind(long committedIndex) {
+        if (committedIndex - storage.log().getLastLogIndex() > MAX_UNWRITTEN
+                && node.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
+            LOG.warn("Another controller takes over, because the disk of {} is far behind", config.directory());
+        }
     }
 
     @Override

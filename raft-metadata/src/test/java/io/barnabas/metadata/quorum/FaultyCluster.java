@@ -79,6 +79,10 @@ final class FaultyCluster implements AutoCloseable {
         return acknowledged;
     }
 
+    PowerCutDisk disk(int node) {
+        return disks.get(node);
+    }
+
     JRaftQuorum quorum(int node) {
         return quorums.get(node);
     }

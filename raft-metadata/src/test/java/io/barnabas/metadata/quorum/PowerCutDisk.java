@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
@@ -84,6 +85,7 @@ final class PowerCutDisk implements AutoCloseable {
     private final Map<Object, RegularFile> files = new HashMap<>();
     private final Map<Path, Map<String, Inode>> syncedNames = new HashMap<>();
     private long operationsLeft;
+    private volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
     /** What the directory has now counts as synced. */
     PowerCutDisk(Path root) throws IOException {
@@ -113,6 +115,15 @@ final class PowerCutDisk implements AutoCloseable {
 
     synchronized void killProcessAfter(long operations) {
         operationsLeft = operations;
+    }
+
+    /** Makes each fsync wait until {@link #free}. */
+    void hang() {
+        answers = new CompletableFuture<>();
+    }
+
+    void free() {
+        answers.complete(null);
     }
 
     /** Whether an operation has failed because the process was killed. */
@@ -154,6 +165,7 @@ final class PowerCutDisk implements AutoCloseable {
 
             @Override
             public void force(boolean metaData) throws IOException {
+                answers.join();
                 sync(path, inode);
             }
         };

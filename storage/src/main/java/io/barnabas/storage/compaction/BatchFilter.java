@@ -29,6 +29,7 @@ final class BatchFilter {
     private final long highWatermark;
     private final long deleteRetentionMs;
     private final long nowMs;
+    private final long expiryMs;
     private final int maxHeldBytes;
     private final WaitingTally waiting = new WaitingTally();
     /** For each producer with an open transaction, whether any of its batches has stayed. */
@@ -55,6 +56,7 @@ final class BatchFilter {
             long highWatermark,
             long deleteRetentionMs,
             long nowMs,
+            long expiryMs,
             int maxHeldBytes) {
         this.latest = latest;
         this.replaced = replaced;
@@ -64,6 +66,7 @@ final class BatchFilter {
         this.highWatermark = highWatermark;
         this.deleteRetentionMs = deleteRetentionMs;
         this.nowMs = nowMs;
+        this.expiryMs = expiryMs;
         this.maxHeldBytes = maxHeldBytes;
     }
 
@@ -155,7 +158,7 @@ final class BatchFilter {
 
     private boolean markerMayGo(RecordBatch batch) {
         return batch.lastOffset() < limit.markerOffset()
-                && hasHorizonUpTo(batch, Math.min(nowMs, limit.markerHorizonMs()));
+                && hasHorizonUpTo(batch, Math.min(expiryMs, limit.markerHorizonMs()));
     }
 
     private static boolean hasHorizonUpTo(RecordBatch batch, long timeMs) {
@@ -189,7 +192,7 @@ final class BatchFilter {
             return kept;
         }
         boolean isKnown = replaced.knows(batch);
-        boolean tombstonesGo = isWithinLimit(batch) && hasHorizonUpTo(batch, nowMs);
+        boolean tombstonesGo = isWithinLimit(batch) && hasHorizonUpTo(batch, expiryMs);
         try (var cursor = DirtyKeys.keysOf(batch)) {
             while (cursor.advance()) {
                 recordsRead++;

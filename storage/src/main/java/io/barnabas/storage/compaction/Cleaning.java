@@ -155,6 +155,7 @@ final class Cleaning {
                 log.view().highWatermark(),
                 plan.config().deleteRetentionMs(),
                 context.nowMs(),
+                Math.min(context.nowMs(), context.clock().expiryLimitMs()),
                 context.settings().heldBatchBytes());
     }
 

@@ -289,7 +289,7 @@ public final class Compactor {
         double dirtiest = 0;
         long maxDelayMs = 0;
         for (var log : logs.get()) {
-            var need = isCandidate(log, nowMs) ? need(log, nowMs) : null;
+            var need = isCandidate(log, nowMs) ? need(log, clock.expiryMs()) : null;
             if (need == null) {
                 continue;
             }

@@ -51,6 +51,7 @@ final class WaitingSample {
                 -1,
                 0,
                 0,
+                0,
                 0);
         long readBytes = 0;
         var channel = segment.log().acquire();

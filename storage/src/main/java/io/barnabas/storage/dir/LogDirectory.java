@@ -60,6 +60,7 @@ public final class LogDirectory {
 
     private volatile Uuid id;
     private volatile boolean cordoned;
+    private volatile DiskState diskState = DiskState.WORKING;
     private volatile boolean hasUnsavedDeletions;
 
     /**
@@ -137,6 +138,14 @@ public final class LogDirectory {
 
     public boolean isOnline() {
         return failure.get() == null;
+    }
+
+    public DiskState diskState() {
+        return diskState;
+    }
+
+    public void diskState(DiskState found) {
+        diskState = found;
     }
 
     /** Whether new logs go to other directories, as long as another one can take them. Existing logs stay here. */

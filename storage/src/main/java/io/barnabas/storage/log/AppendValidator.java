@@ -42,6 +42,12 @@ final class AppendValidator {
         return validator;
     }
 
+    /** Accepts timestamps that are so much later than the topic allows, because it may be that late. */
+    AppendValidator allowingLater(long ms) {
+        records.allowLater(ms);
+        return this;
+    }
+
     /** The bytes to store, after a check that passed. */
     ByteBuffer storable() {
         return storable;

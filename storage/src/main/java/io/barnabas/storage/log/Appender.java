@@ -12,6 +12,7 @@ import io.barnabas.protocol.record.TimestampType;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.producer.ProducerCheck;
 import io.barnabas.storage.producer.ProducerLedger;
+import io.barnabas.storage.runtime.Clock;
 
 /**
  * Stages batches for a log: checks the rules for records and producers, assigns the leader epoch, and rolls the segment
@@ -23,6 +24,7 @@ final class Appender {
     private final ProducerLedger producers;
     private final LeaderEpochs epochs;
     private final UnlistedSegments unlisted;
+    private final Clock clock;
     private final ArrayList<ByteBuffer> unjournaled = new ArrayList<>(0);
     /**
      * Disk space that a new segment may need: three files with their directory entries, and in a new log also the files
@@ -41,7 +43,9 @@ final class Appender {
             SegmentChain chain,
             ProducerLedger producers,
             LeaderEpochs epochs,
-            UnlistedSegments unlisted) {
+            UnlistedSegments unlisted,
+            Clock clock) {
+        this.clock = clock;
         this.unlisted = unlisted;
         this.partition = partition;
         this.chain = chain;
@@ -59,7 +63,7 @@ final class Appender {
             long logStartOffset,
             long nowMs)
             throws IOException {
-        var validator = AppendValidator.of(partition);
+        var validator = AppendValidator.of(partition).allowingLater(clock.unconfirmedMs());
         var rejected = validator.check(offered, chain.nextOffset(), leaderEpoch, origin, config, logStartOffset, nowMs);
         if (rejected != null) {
             return rejected;

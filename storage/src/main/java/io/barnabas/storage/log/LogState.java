@@ -123,7 +123,13 @@ final class LogState {
         producers.belongTo(this);
         this.epochs = loaded.epochs();
         this.unlisted = new UnlistedSegments(context, loaded.rollNotes());
-        this.appender = new Appender(context.partition(), chain, producers, epochs, unlisted);
+        this.appender = new Appender(
+                context.partition(),
+                chain,
+                producers,
+                epochs,
+                unlisted,
+                context.directory().clock());
         this.localStartOffset = loaded.logStartOffset();
         this.checkpointedStart = loaded.logStartOffset();
         this.highWatermark = Math.min(Math.max(highWatermark, localStartOffset), loaded.nextOffset());

@@ -132,7 +132,8 @@ public final class PartitionLog {
     }
 
     private static ProducerLedger ledger(LogContext context) {
-        return new ProducerLedger(context.disk(), context.path(), context.partition(), context.producerSettings());
+        return new ProducerLedger(context.disk(), context.path(), context.partition(), context.producerSettings())
+                .limitedBy(context.directory().clock());
     }
 
     public TopicPartition partition() {

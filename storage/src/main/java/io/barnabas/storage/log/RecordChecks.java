@@ -23,6 +23,7 @@ final class RecordChecks {
     private static final int ALWAYS_ALLOWED_RECORDS = 1_000_000;
 
     private TopicPartition partition;
+    private long laterMs;
     private long maxTimestampMs;
     private boolean offsetsSequential;
     private boolean mayBeCopied;
@@ -63,9 +64,13 @@ final class RecordChecks {
         return Math.max(1L << 30, 200L * batch.sizeBytes());
     }
 
-    private static boolean outOfBounds(long timestampMs, LogConfig config, long nowMs) {
+    void allowLater(long ms) {
+        laterMs = ms;
+    }
+
+    private boolean outOfBounds(long timestampMs, LogConfig config, long nowMs) {
         long age = nowMs - timestampMs;
-        return age > config.timestampBeforeMaxMs() || -age > config.timestampAfterMaxMs();
+        return age > config.timestampBeforeMaxMs() || -age - laterMs > config.timestampAfterMaxMs();
     }
 
     /** @throws io.barnabas.protocol.record.CorruptRecordsException if the records do not match the header */

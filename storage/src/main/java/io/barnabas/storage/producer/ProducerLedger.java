@@ -17,6 +17,7 @@ import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.producer.ProducerRules.Source;
+import io.barnabas.storage.runtime.Clock;
 
 /**
  * Tracks the idempotent and transactional producers of one log: their epochs, last batches and open transactions. Only
@@ -51,6 +52,7 @@ public final class ProducerLedger {
     private final UnstableTransactions unstable = new UnstableTransactions();
 
     private ProducerSettings settings;
+    private Clock clock = Clock.SYSTEM;
     private long endOffset;
     private long lastSnapshotOffset;
     private long reloadedMs;
@@ -75,6 +77,18 @@ public final class ProducerLedger {
         this.rules = rules;
         this.snapshots = snapshots;
         this.settings = settings;
+    }
+
+    /** Lets no producer expire by a later time than this clock allows. */
+    public ProducerLedger limitedBy(Clock newClock) {
+        clock = newClock;
+        return this;
+    }
+
+    private boolean hasExpired(ProducerState state, long nowMs) {
+        // In this order, because the clock costs more.
+        return state.expired(nowMs, settings.idExpirationMs())
+                && state.expired(clock.expiryLimitMs(), settings.idExpirationMs());
     }
 
     /** Names the log that uses this ledger. When a log moves, a new object takes the ledger over. */
@@ -283,7 +297,7 @@ public final class ProducerLedger {
     private ProducerState add(long producerId) {
         if (producers.size() >= sweepProducers) {
             // The end of a log that is read again may have the producers of many days, which never were here together.
-            producers.values().removeIf(known -> known.expired(reloadedMs, settings.idExpirationMs()));
+            producers.values().removeIf(known -> hasExpired(known, reloadedMs));
             sweepProducers = Math.max(FIRST_SWEEP_PRODUCERS, producers.size() / 2 * 3);
         }
         var state = new ProducerState(producerId);
@@ -402,7 +416,7 @@ public final class ProducerLedger {
 
     /** Forgets producers that wrote nothing for {@code producer.id.expiration.ms} and have no transaction open. */
     public void expire(long nowMs) {
-        producers.values().removeIf(state -> state.expired(nowMs, settings.idExpirationMs()));
+        producers.values().removeIf(state -> hasExpired(state, nowMs));
         verifications.expire(nowMs, settings.idExpirationMs());
         countMemory();
     }
@@ -490,7 +504,7 @@ public final class ProducerLedger {
      * to fill a transaction index again.
      */
     public ProducerLedger earlier(long logStartOffset, long upToOffset, long nowMs) throws IOException {
-        var earlier = new ProducerLedger(rules, snapshots, settings, new ProducerMemory(null, ""));
+        var earlier = new ProducerLedger(rules, snapshots, settings, new ProducerMemory(null, "")).limitedBy(clock);
         earlier.reloadedMs = nowMs;
         var loaded = snapshots.load(lastUselessSnapshot(logStartOffset), upToOffset);
         earlier.endOffset = loaded.map(ProducerSnapshots.Loaded::offset).orElse(logStartOffset);
@@ -566,7 +580,7 @@ public final class ProducerLedger {
 
     private void restore(List<ProducerState> states, long nowMs) {
         for (var state : states) {
-            if (!state.expired(nowMs, settings.idExpirationMs())) {
+            if (!hasExpired(state, nowMs)) {
                 state.endedTransactionBeganBy(endOffset - 1);
                 put(state);
                 if (state.inTransaction()) {

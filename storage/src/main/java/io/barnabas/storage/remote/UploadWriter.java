@@ -74,7 +74,7 @@ public final class UploadWriter {
         this.limitOffset = limitOffset;
         nextOffset = name.firstOffset();
         var known = before.pointer().hasRecords() ? before.producers() : new byte[0];
-        producers = new UploadedProducers(log.partition(), log.producerExpirationMs(), known, nowMs);
+        producers = new UploadedProducers(log.partition(), log.producerExpirationMs(), known, expiryMs(nowMs));
         if (before.pointer().endOffset() == before.pointer().restoredEndOffset()) {
             producers.restoredUpTo(before.pointer().restoredEndOffset());
         }
@@ -207,7 +207,7 @@ public final class UploadWriter {
         if (nextOffset < before.pointer().endOffset()) {
             throw new LogChangedException("The log no longer has the records of the absorbed uploads");
         }
-        return finish(producers.encode(nowMs), log.epochsBelow(nextOffset), nowMs);
+        return finish(producers.encode(expiryMs(nowMs)), log.epochsBelow(nextOffset), nowMs);
     }
 
     /**
@@ -220,6 +220,10 @@ public final class UploadWriter {
         UploadIndex.overlapping(replaced.newest().aborted(), nextOffset, nextOffset)
                 .forEach(transaction -> aborted.put(transaction.lastOffset(), transaction));
         return finish(replaced.producers(), replaced.newest().epochs(), nowMs);
+    }
+
+    private long expiryMs(long nowMs) {
+        return Math.min(nowMs, log.directory().clock().expiryLimitMs());
     }
 
     private UploadIndex finish(byte[] atEnd, List<EpochStart> epochs, long nowMs) throws IOException {

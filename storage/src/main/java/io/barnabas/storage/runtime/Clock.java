@@ -24,6 +24,21 @@ public interface Clock {
     /** The time of day in ms since 1970. It may jump forwards and backwards. */
     long nowMs();
 
+    /** Nothing may expire by a later time of day than this, because {@link #nowMs} may be wrong. */
+    default long expiryLimitMs() {
+        return Long.MAX_VALUE;
+    }
+
+    /** The time of day by which data expires. */
+    default long expiryMs() {
+        return Math.min(nowMs(), expiryLimitMs());
+    }
+
+    /** How much later than {@link #nowMs} it may be, because the machine's clock has leapt ahead. */
+    default long unconfirmedMs() {
+        return 0;
+    }
+
     /** A time in ns that only moves forward, to measure durations. */
     default long nanoTime() {
         return TimeUnit.MILLISECONDS.toNanos(nowMs());

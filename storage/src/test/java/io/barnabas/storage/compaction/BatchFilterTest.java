@@ -27,6 +27,7 @@ class BatchFilterTest {
                 100,
                 0,
                 0,
+                0,
                 maxHeldBytes);
         var kept = filter.filter(batch);
         var bytes = ByteBuffer.allocate(kept.sizeBytes());

@@ -14,14 +14,14 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FullLogDirsRequest;
 import io.barnabas.protocol.message.FullLogDirsRequest.DamagedReplica;
+import io.barnabas.storage.dir.DiskState;
 import io.barnabas.storage.dir.LogDirectory;
-import io.barnabas.storage.dir.Reserve;
 import io.barnabas.storage.store.LogStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller which log directories of this broker have full disks, and which replicas stay damaged, so
+ * Tells the controller which log directories of this broker have full or hung disks, and which replicas stay damaged, so
  * that other brokers lead their partitions. It does so when that changes, and again and again while it lasts, because a new controller does not
  * know it. There is one request at a time, so that the newest report arrives last. Any thread; the object guards its
  * state.
@@ -45,7 +45,8 @@ public final class FullDisks {
 
     /**
      * @param periodMs how often a full disk is reported again
-     * @param background sends the reports, because whoever notices a full disk must not wait
+     * @param background sends the reports, because whoever notices a full disk must not wait. It must not wait for
+     *     a disk either
      */
     public FullDisks(
             int brokerId,
@@ -69,14 +70,15 @@ public final class FullDisks {
     /** Reports from now on. Precondition: the broker is registered. */
     public void watch() {
         logs.directories().forEach(directory -> directory.reserve().whenChanged(this::reportSoon));
-        if (isAnyFull()) {
+        if (isAnyInTrouble()) {
             reportSoon();
         }
     }
 
-    private boolean isAnyFull() {
+    private boolean isAnyInTrouble() {
         return logs.directories().stream()
-                .anyMatch(directory -> directory.reserve().refusesClients());
+                .anyMatch(directory ->
+                        directory.reserve().refusesClients() || directory.diskState() != DiskState.WORKING);
     }
 
     public void reportSoon() {
@@ -102,12 +104,16 @@ public final class FullDisks {
             return;
         }
         asking = true;
-        boolean again = isAnyFull() || !damagedReplicas.isEmpty();
+        boolean again = isAnyInTrouble() || !damagedReplicas.isEmpty();
         var request = new FullLogDirsRequest()
                 .brokerId(brokerId)
                 .brokerEpoch(brokerEpoch.getAsLong())
-                .almostFullLogDirs(ids(reserve -> reserve.refusesClients() && !reserve.refusesAll()))
-                .fullLogDirs(ids(Reserve::refusesAll))
+                .almostFullLogDirs(ids(directory -> directory.reserve().refusesClients()
+                        && !directory.reserve().refusesAll()))
+                .fullLogDirs(ids(directory -> directory.reserve().refusesAll()))
+                .hungLogDirs(ids(directory -> directory.diskState() == DiskState.HUNG))
+                .slowLogDirs(ids(directory ->
+                        directory.diskState() == DiskState.SLOW || directory.diskState() == DiskState.RECOVERING))
                 .damagedReplicas(damagedReplicas.stream()
                         .map(id -> new DamagedReplica().topicId(id.topicId()).partitionIndex(id.partition()))
                         .toList());
@@ -126,9 +132,9 @@ public final class FullDisks {
         }
     }
 
-    private List<Uuid> ids(Predicate<Reserve> condition) {
+    private List<Uuid> ids(Predicate<LogDirectory> condition) {
         return logs.directories().stream()
-                .filter(directory -> condition.test(directory.reserve()))
+                .filter(condition)
                 .map(LogDirectory::id)
                 .flatMap(Optional::stream)
                 .toList();

@@ -133,6 +133,10 @@ public final class MetadataFollower {
             return;
         }
         var ids = controllers.ids();
+        if (ids.get(Math.floorMod(turns, ids.size())) == nodeId) {
+            // This node may know the leader, but has no news for itself.
+            turns++;
+        }
         int controller = ids.get(Math.floorMod(turns, ids.size()));
         var request = new MetadataFeedRequest()
                 .clusterId(clusterId)

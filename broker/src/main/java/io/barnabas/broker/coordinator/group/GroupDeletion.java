@@ -200,6 +200,6 @@ final class GroupDeletion {
     }
 
     private boolean isExpired(Group group, CommittedOffset offset, DecisionBuilder builder) {
-        return offset.isExpired(builder.epochMs(), group.retentionStartMs(offset), config.offsetsRetentionMs());
+        return offset.isExpired(builder.expiryMs(), group.retentionStartMs(offset), config.offsetsRetentionMs());
     }
 }

@@ -515,7 +515,7 @@ public final class TransactionShard implements Shard {
      * producer id.
      */
     private void removeUnused(DecisionBuilder builder) {
-        long unusedSinceMs = builder.epochMs() - config.expirationMs();
+        long unusedSinceMs = builder.expiryMs() - config.expirationMs();
         var unused = ids.values().stream()
                 .filter(id ->
                         id.state() != TransactionState.ONGOING && !id.state().isPrepared())

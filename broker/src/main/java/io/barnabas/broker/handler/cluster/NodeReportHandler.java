@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
@@ -18,6 +17,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.time.ClusterClock;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
@@ -44,7 +44,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
     private final ControllerChannel controller;
     private final Supplier<CompletionStage<Integer>> strayLogs;
     private final Supplier<String> version;
-    private final LongSupplier nanos;
+    private final ClusterClock clock;
     private final long beganNanos;
 
     /**
@@ -62,7 +62,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
             ControllerChannel controller,
             Supplier<CompletionStage<Integer>> strayLogs,
             Supplier<String> version,
-            LongSupplier nanos) {
+            ClusterClock clock) {
         super(ApiKey.NODE_REPORT, Access.PER_RESOURCE.repeatable(), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.telemetry = telemetry;
         this.rebalances = rebalances;
@@ -74,12 +74,18 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
         this.controller = controller;
         this.strayLogs = strayLogs;
         this.version = version;
-        this.nanos = nanos;
-        beganNanos = nanos.getAsLong();
+        this.clock = clock;
+        beganNanos = clock.nanoTime();
     }
 
     @Override
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
+        if (request.onlyClock()) {
+            return CompletableFuture.completedFuture(new NodeReportResponse()
+                    .clockNodeId(doctor.config().nodeId())
+                    .clockMs(clock.machine().nowMs())
+                    .agreedClockMs(clock.agreedMs().orElse(-1)));
+        }
         if (request.onlyBalance() || request.onlyVoters()) {
             // The health of a controller may name topics, which only the code below filters.
             var question =
@@ -118,12 +124,12 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
                     .history(telemetry
                             .history()
                             .filter(any -> context.allowsOnClusterQuietly(AclOperation.DESCRIBE))
-                            .map(history -> history.report(nanos.getAsLong()))
+                            .map(history -> history.report(clock.nanoTime()))
                             .orElse(List.of())));
         }
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())
-                .elapsedMs((nanos.getAsLong() - beganNanos) / 1_000_000)
+                .elapsedMs((clock.nanoTime() - beganNanos) / 1_000_000)
                 .rebalances(rebalances(context, request));
         if (request.includeSharePartitions()) {
             response.sharePartitions(shares.of(request.groupId(), context));

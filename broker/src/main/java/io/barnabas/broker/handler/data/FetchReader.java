@@ -137,6 +137,9 @@ final class FetchReader {
                 && !target.topicId().equals(partition.id().topicId())) {
             return failed(target, partition, ErrorCode.INCONSISTENT_TOPIC_ID);
         }
+        if (partition.isStuckInOldEpoch()) {
+            return failed(target, partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
         var leadership = partition.leadership();
         ErrorCode epochCheck = leadership.check(target.leaderEpoch());
         if (epochCheck != ErrorCode.NONE) {

@@ -234,7 +234,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest>
             call.reject(response, ErrorCode.KAFKA_STORAGE_ERROR, null);
             return null;
         }
-        if (partition == null) {
+        if (partition == null || partition.isStuckInOldEpoch()) {
             call.reject(response, name, ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return null;
         }

@@ -41,6 +41,7 @@ final class ShareTarget {
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             } else if (partition == null
                     || !partition.leadership().local()
+                    || partition.isStuckInOldEpoch()
                     || !partition.id().topicId().equals(entry.id().topicId())) {
                 error = ErrorCode.NOT_LEADER_OR_FOLLOWER;
             } else {

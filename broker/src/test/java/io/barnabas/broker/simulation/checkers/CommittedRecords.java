@@ -223,16 +223,23 @@ public final class CommittedRecords {
         if (changed.isEmpty()) {
             return;
         }
+        var later = new ArrayList<TopicIdPartition>();
         for (var id : changed) {
             var topic = image.topics().byId(id.topicId());
             var partition =
                     topic == null ? null : topic.partition(id.topicPartition().partition());
             // Without eligible leader replicas, the last member stays listed whatever befalls it. It must not lead.
             if (partition != null && partition.leader() != PartitionImage.NO_LEADER) {
-                checkInSync(id, partition, nodes);
+                if (partition.recovering() && isWriting(nodes.apply(partition.leader()), id)) {
+                    // The election has counted what is on the winner's disk. Its log shows that when the write ends.
+                    later.add(id);
+                } else {
+                    checkInSync(id, partition, nodes);
+                }
             }
         }
         changed.clear();
+        changed.addAll(later);
     }
 
     private void checkInSync(TopicIdPartition id, PartitionImage partition, IntFunction<SimulatedNode> nodes) {
@@ -246,6 +253,11 @@ public final class CommittedRecords {
                         + member + " ends at " + end + ". It is in sync or eligible: " + partition);
             }
         }
+    }
+
+    private static boolean isWriting(SimulatedNode node, TopicIdPartition id) {
+        var replica = node.partition(id.topicPartition());
+        return replica != null && replica.log().hasUnwritten();
     }
 
     private static long end(SimulatedNode node, TopicIdPartition id) {

@@ -58,6 +58,11 @@ public final class PartitionOwners {
         return loadedMs.getOrDefault(asked.leaderEpoch(), Long.MAX_VALUE) < asked.timeMs();
     }
 
+    /** A coordinator that cannot commit loads its groups again, in the same epoch. */
+    public void mayLoadAgain() {
+        loadedMs.clear();
+    }
+
     /** The rightful coordinator has accepted a request from a member. */
     public void confirmed(String member, ReplicaView asked) {
         long askedMs = asked.timeMs();

@@ -269,6 +269,9 @@ public abstract class GroupMember extends SimulatedClient {
     }
 
     void failed(ErrorCode error) {
+        if (error == ErrorCode.COORDINATOR_NOT_AVAILABLE) {
+            group.owners().mayLoadAgain();
+        }
         log(error.toString());
         boolean hasSession = epoch > 0
                 && !isLeaving

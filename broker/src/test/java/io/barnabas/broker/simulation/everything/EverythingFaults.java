@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.simulation.checkers.DestroyedRecords;
@@ -28,6 +29,7 @@ final class EverythingFaults {
     private static final long BEYOND_TIMEOUTS_MS = 38_000;
 
     private static final long MAX_ALONE_MS = 200;
+    private static final long MAX_LEAP_WEEKS = 9;
     private static final long DISK_BYTES = 1L << 40;
 
     private final SimulatedCluster cluster;
@@ -69,6 +71,8 @@ final class EverythingFaults {
         plan(Ingredient.WRONG_CLOCKS, 3, () -> cluster.network()
                 .clocks()
                 .setWrong(cluster.any().nodeId()));
+        plan(Ingredient.CLOCK_LEAPS, 2, () -> leap(victim()));
+        plan(Ingredient.HUNG_DISKS, 1, () -> hang(events.chance(0.2) ? cluster.machines() : List.of(victim())));
         plan(
                 Ingredient.POWER_CUTS,
                 1,
@@ -99,6 +103,7 @@ final class EverythingFaults {
                 network::restartProxy,
                 network::changeAddress,
                 network::swapAddresses,
+                network::failLookups,
                 network::fillConnectionLimit);
         plan(Ingredient.BAD_NETWORK, 5, () -> events.oneOf(ofNetwork).run());
         if (recipe.has(Ingredient.TIERING)) {
@@ -184,6 +189,26 @@ final class EverythingFaults {
         if (machine.isUp() && !machine.node().process().isPaused()) {
             machine.pause(2 * SHORT_MS);
             recipe.later(2 * SHORT_MS, () -> {});
+        }
+    }
+
+    private void hang(List<SimulatedMachine> machines) {
+        boolean writesToo = events.chance(0.6);
+        long ms = events.between(0, events.chance(0.7) ? 3 * SHORT_MS : longMs);
+        for (var machine : machines) {
+            var process = machine.node().process();
+            process.hangDisk(writesToo);
+            recipe.later(ms + events.between(0, MAX_ALONE_MS), process::freeDisk);
+        }
+    }
+
+    private void leap(SimulatedMachine machine) {
+        var clocks = cluster.network().clocks();
+        if (!clocks.hasLeap()) {
+            clocks.leap(
+                    machine.nodeId(),
+                    TimeUnit.DAYS.toMillis(7 * events.between(1, MAX_LEAP_WEEKS)) * (events.chance(0.6) ? 1 : -1));
+            recipe.later(events.between(0, longMs), clocks::endLeap);
         }
     }
 

@@ -46,12 +46,16 @@ enum Ingredient {
     DAMAGED_FILES,
     FULL_DISKS,
     BAD_DISKS,
+    /** Writes or only fsyncs wait, on one node or on all. */
+    HUNG_DISKS,
     BAD_NETWORK,
     SLOW_LINKS,
     /** A minority of the nodes is cut off from the others, but not from the clients. */
     ISOLATION,
     LATE_REQUESTS,
     WRONG_CLOCKS,
+    /** One clock at a time is wrong by weeks. */
+    CLOCK_LEAPS,
     /** See {@link Ambushes}. */
     AMBUSHES,
     /** See {@link LoneFaults}. */

@@ -42,6 +42,7 @@ final class LoneFaults {
         PAUSE,
         ISOLATION,
         FAILED_DISK,
+        HUNG_DISK,
         FULL_DISK,
         SLOW_DISK,
         CUT_LINK,
@@ -151,6 +152,7 @@ final class LoneFaults {
             case PAUSE -> node.process().pause();
             case ISOLATION -> network.isolate(victim.nodeId());
             case FAILED_DISK -> cluster.failDisk(victim, "write");
+            case HUNG_DISK -> node.process().hangDisk(events.chance(0.6));
             case FULL_DISK -> node.fillDisk(true);
             case SLOW_DISK -> node.process().slowDownTo(2 * settings.lagMs);
             case ALL_DISKS_FULL -> fillAllDisks(true);
@@ -171,6 +173,7 @@ final class LoneFaults {
             case ISOLATION, CUT_LINK -> network::heal;
             case STALLED_QUORUM -> () -> cluster.quorum().stall(0);
             case ALL_DISKS_FULL -> () -> fillAllDisks(false);
+            case HUNG_DISK -> node.process()::freeDisk;
             case FULL_DISK -> () -> node.fillDisk(false);
             case SLOW_DISK -> () -> node.process().slowDown(false);
             // A node without another log directory has ended by itself, and has started again.

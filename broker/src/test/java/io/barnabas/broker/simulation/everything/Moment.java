@@ -3,6 +3,7 @@ package io.barnabas.broker.simulation.everything;
 import java.nio.file.Path;
 import java.util.Optional;
 
+import io.barnabas.broker.partition.DiskWatch;
 import io.barnabas.protocol.message.ApiKey;
 
 /** A step in the work of a node that lasts too briefly for a fault at a random time to hit it. */
@@ -72,6 +73,9 @@ enum Moment {
 
     static Optional<Moment> of(String diskOperation, Path path) {
         var name = String.valueOf(path.getFileName());
+        if (name.equals(DiskWatch.PROBE_FILE)) {
+            return Optional.empty();
+        }
         if (name.endsWith(".cleaned") || name.endsWith(".swap")) {
             return diskOperation.equals("rename") ? Optional.of(SWAP_OF_SEGMENTS) : Optional.empty();
         }

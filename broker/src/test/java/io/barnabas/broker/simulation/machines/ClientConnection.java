@@ -36,6 +36,7 @@ public final class ClientConnection {
     private final EventQueue events;
     private final SimulatedProcess client;
     private final SimulatedProcess server;
+    private final SimulatedListener listener;
     private final Direction toServer;
     private final Direction toClient;
     private final ArrayDeque<Pending> unanswered = new ArrayDeque<>();
@@ -56,6 +57,7 @@ public final class ClientConnection {
         this.events = network.events();
         this.client = client;
         this.server = server;
+        this.listener = listener;
         int from = client == null ? SimulatedNetwork.OUTSIDE : network.idOf(client);
         toServer = new Direction(from, server.nodeId());
         toClient = new Direction(server.nodeId(), from);
@@ -104,6 +106,10 @@ public final class ClientConnection {
 
     public SimulatedProcess server() {
         return server;
+    }
+
+    SimulatedListener listener() {
+        return listener;
     }
 
     public boolean isOpen() {

@@ -46,6 +46,10 @@ public final class NetworkFaults {
         }
     }
 
+    public void failLookups() {
+        network.failLookups(events.between(0, MAX_STALE_MS));
+    }
+
     private void misroute(int node, int reached, long maxMs) {
         network.route(node, reached);
         events.afterMs(events.between(0, maxMs), () -> network.route(node, node));

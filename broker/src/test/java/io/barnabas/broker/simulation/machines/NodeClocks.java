@@ -9,6 +9,7 @@ import io.barnabas.storage.runtime.Clock;
 public final class NodeClocks {
     private final EventQueue events;
     private final Map<Integer, Long> skewsMs = new HashMap<>();
+    private final Map<Integer, Long> leapsMs = new HashMap<>();
     private long maxSkewMs;
     private long advanceMs;
 
@@ -20,7 +21,10 @@ public final class NodeClocks {
         return new Clock() {
             @Override
             public long nowMs() {
-                return events.nowMs() + advanceMs + (maxSkewMs == 0 ? 0 : skewsMs.getOrDefault(nodeId, 0L));
+                return events.nowMs()
+                        + advanceMs
+                        + (maxSkewMs == 0 ? 0 : skewsMs.getOrDefault(nodeId, 0L))
+                        + (leapsMs.isEmpty() ? 0 : leapsMs.getOrDefault(nodeId, 0L));
             }
 
             @Override
@@ -54,6 +58,22 @@ public final class NodeClocks {
     public void setWrong(int nodeId) {
         skewsMs.put(nodeId, events.between(-maxSkewMs, maxSkewMs));
         events.log("clocks: node " + nodeId + " is ahead by " + skewsMs.get(nodeId) + " ms");
+    }
+
+    /** Makes this clock, and no other, wrong by any amount. No checker allows for that. */
+    public void leap(int nodeId, long ms) {
+        events.log("clocks: node " + nodeId + " leaps by " + ms + " ms");
+        leapsMs.clear();
+        leapsMs.put(nodeId, ms);
+    }
+
+    public boolean hasLeap() {
+        return !leapsMs.isEmpty();
+    }
+
+    public void endLeap() {
+        events.log("clocks: the leap is over");
+        leapsMs.clear();
     }
 
     public void setAllRight() {

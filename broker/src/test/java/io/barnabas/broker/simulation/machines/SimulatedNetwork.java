@@ -57,6 +57,8 @@ public final class SimulatedNetwork {
     /** Null if the nodes have none. */
     private SimulatedStore store;
 
+    private int nameServerOutages;
+
     private Map<String, Short> initialLevels = InProcessController.usualLevels();
 
     private record Way(int from, int to) {}
@@ -70,6 +72,23 @@ public final class SimulatedNetwork {
         this.events = events;
         this.clusterId = clusterId;
         this.clocks = new NodeClocks(events);
+    }
+
+    /** Makes all lookups of the nodes fail for some time. */
+    public void failLookups(long ms) {
+        events.log("network: the name server fails for " + ms + " ms");
+        nameServerOutages++;
+        events.afterMs(ms, () -> nameServerOutages--);
+    }
+
+    boolean hasNameServer() {
+        return nameServerOutages == 0;
+    }
+
+    void cutConnectionsTo(SimulatedProcess server, SimulatedListener listener) {
+        connections.getOrDefault(server.nodeId(), List.of()).stream()
+                .filter(connection -> connection.listener() == listener)
+                .forEach(ClientConnection::cut);
     }
 
     public NodeClocks clocks() {
@@ -195,7 +214,7 @@ public final class SimulatedNetwork {
         routes.put(nodeId, reached);
         if (before != reached && before != NOWHERE) {
             List.copyOf(connections.getOrDefault(before, List.of())).forEach(ClientConnection::cut);
-            processes.get(before).closeConnections();
+            processes.get(before).closeLifelines();
         }
     }
 
@@ -278,7 +297,7 @@ public final class SimulatedNetwork {
     /** @param silently whether the machine has lost power, so that it does not close its connections */
     void died(SimulatedProcess process, boolean silently) {
         if (!silently) {
-            process.closeConnections();
+            process.closeLifelines();
         }
         endConnectionsOf(process, silently);
         if (source != null) {

@@ -98,12 +98,14 @@ public final class SimulatedNode {
         process.enforce(quotas);
         broker = new BrokerServer(config, process, telemetry, acls.authorizer());
         broker.openLogs(identity, () -> diskIsGone = true);
-        awaitController(config.isController() ? vote(config, identity, quorum) : follow(config));
+        var channel = config.isController() ? vote(config, identity, quorum) : follow(config);
+        channel.learnVotersFrom(() -> controllers(config));
+        awaitController(channel);
         tick();
     }
 
     /** Starts the controller of this node. */
-    private ControllerChannel vote(BrokerConfig config, NodeIdentity identity, SimulatedQuorum quorum) {
+    private ActiveControllerChannel vote(BrokerConfig config, NodeIdentity identity, SimulatedQuorum quorum) {
         var events = process.network().events();
         var member = quorum.member(process);
         controller = new Controller(
@@ -134,7 +136,7 @@ public final class SimulatedNode {
                 metadata,
                 member,
                 process.timer(),
-                process.clock(),
+                process.clock().machine(),
                 new MetadataFeedHandler(feed::ask));
         process.serveController(handlers);
         try {
@@ -153,7 +155,7 @@ public final class SimulatedNode {
     }
 
     /** Follows the metadata of the controllers. */
-    private ControllerChannel follow(BrokerConfig config) {
+    private ActiveControllerChannel follow(BrokerConfig config) {
         var follower = new MetadataFollower(
                 config.nodeId(),
                 process.network().clusterId(),

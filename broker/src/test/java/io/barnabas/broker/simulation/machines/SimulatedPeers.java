@@ -133,7 +133,7 @@ final class SimulatedPeers implements Peers {
                         int node = nodes.applyAsInt(target.nodeId());
                         if (closed) {
                             refuse("this node is shutting down");
-                        } else if (node == SimulatedNetwork.NOWHERE) {
+                        } else if (node == SimulatedNetwork.NOWHERE || !process.findsAddressOf(node)) {
                             refuse("its address is unknown");
                         } else if (network.isWhole(network.idOf(process), node)) {
                             connection = network.connect(process, node, port);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,17 +23,18 @@ import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.network.SimulatedListener;
+import io.barnabas.broker.network.peer.SimulatedNameLookup;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.time.ClusterClock;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.remote.ObjectStore;
-import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
 
 /**
@@ -43,6 +45,9 @@ public final class SimulatedProcess implements BrokerEnvironment {
     private static final long MAX_HANDOFF_NS = 60_000;
     private static final long MAX_DISK_NS = 3_000_000;
     private static final long MAX_SLOW_DISK_NS = 1_000_000_000;
+    /** The pools that call fsync. */
+    private static final Set<String> SYNCING_POOLS = Set.of("maintenance", "writeback", "disk-probe");
+
     private static final int PORT = 9092;
     private static final String HOST = "broker";
 
@@ -51,11 +56,15 @@ public final class SimulatedProcess implements BrokerEnvironment {
     private final EventQueue events;
     private final int nodeId;
     private final int boot;
-    private final Clock clock;
+    private final ClusterClock clock;
+    private final SimulatedNameLookup names = new SimulatedNameLookup();
     private final SimulatedDisk disk;
     private final List<SimulatedPool> pools = new ArrayList<>();
     /** The events that arrived while the process was paused. */
     private final ArrayDeque<Runnable> missed = new ArrayDeque<>();
+
+    /** The tasks that wait for a disk that hangs. */
+    private final List<Runnable> stuck = new ArrayList<>();
 
     private final List<Runnable> whenClosed = new ArrayList<>();
     private final Map<Class<?>, Long> leastDelaysMs = new HashMap<>();
@@ -65,6 +74,8 @@ public final class SimulatedProcess implements BrokerEnvironment {
     private boolean paused;
     private boolean isHalted;
     private boolean hasHadSlowDisk;
+    private boolean syncsHang;
+    private boolean writesHang;
     private int depth;
     private QuotaManager quotas = QuotaManager.NONE;
     private boolean ran;
@@ -80,7 +91,7 @@ public final class SimulatedProcess implements BrokerEnvironment {
         this.events = network.events();
         this.nodeId = nodeId;
         this.disk = disk;
-        this.clock = network.clocks().of(nodeId);
+        this.clock = new ClusterClock(network.clocks().of(nodeId));
     }
 
     public int nodeId() {
@@ -127,7 +138,36 @@ public final class SimulatedProcess implements BrokerEnvironment {
     }
 
     boolean isSlow() {
-        return maxDiskNs > MAX_DISK_NS;
+        return maxDiskNs > MAX_DISK_NS || syncsHang;
+    }
+
+    /** Makes each fsync wait until {@link #freeDisk}, and perhaps all else that uses the disk. */
+    public void hangDisk(boolean writesToo) {
+        events.log(network.nameOf(nodeId) + ": the disk hangs" + (writesToo ? "" : " in fsync"));
+        syncsHang = true;
+        writesHang = writesToo;
+    }
+
+    public void freeDisk() {
+        events.log(network.nameOf(nodeId) + ": the disk answers");
+        syncsHang = false;
+        writesHang = false;
+        stuck.forEach(task -> soon(maxDiskNs, task));
+        stuck.clear();
+    }
+
+    private Runnable onDisk(boolean syncs, Runnable task) {
+        return () -> {
+            if (syncs ? syncsHang : writesHang) {
+                stuck.add(task);
+            } else {
+                task.run();
+            }
+        };
+    }
+
+    boolean findsAddressOf(int otherNodeId) {
+        return names.finds(HOST + otherNodeId, network.hasNameServer());
     }
 
     public boolean hasHadSlowDisk() {
@@ -195,7 +235,7 @@ public final class SimulatedProcess implements BrokerEnvironment {
         whenClosed.add(task);
     }
 
-    void closeConnections() {
+    void closeLifelines() {
         whenClosed.forEach(Runnable::run);
         whenClosed.clear();
     }
@@ -245,17 +285,23 @@ public final class SimulatedProcess implements BrokerEnvironment {
 
     @Override
     public IoJobExecutor ioThreads() {
-        return this::soon;
+        return job -> soon(() -> {
+            if (writesHang) {
+                job.runElsewhere();
+            } else {
+                job.run();
+            }
+        });
     }
 
     @Override
     public Executor diskThreads(String name) {
-        return task -> soon(maxDiskNs, task);
+        return task -> soon(maxDiskNs, onDisk(!name.startsWith("fetch"), task));
     }
 
     @Override
     public Executor readThreads() {
-        return task -> soon(maxDiskNs, task);
+        return task -> soon(maxDiskNs, onDisk(false, task));
     }
 
     @Override
@@ -276,7 +322,7 @@ public final class SimulatedProcess implements BrokerEnvironment {
                 if (name.equals("log-opening")) {
                     return new IdlePool();
                 }
-                var pool = new SimulatedPool();
+                var pool = new SimulatedPool(name);
                 pools.add(pool);
                 return pool;
             }
@@ -300,17 +346,23 @@ public final class SimulatedProcess implements BrokerEnvironment {
 
     private final class SimulatedPool implements Threads.Pool {
         private final SerialExecutor thread = new SerialExecutor(this::runWhenFree);
+        private final String name;
         private long blockedUntilNs;
+
+        private SimulatedPool(String name) {
+            this.name = name;
+        }
 
         private void runWhenFree(Runnable task) {
             long blockedNs = Math.max(0, blockedUntilNs - events.nanoTime());
+            Runnable work = () -> {
+                running = this;
+                task.run();
+                running = null;
+            };
             events.afterNs(
                     blockedNs + events.between(0, maxDiskNs),
-                    () -> run(() -> {
-                        running = this;
-                        task.run();
-                        running = null;
-                    }));
+                    () -> run(SYNCING_POOLS.contains(name) ? onDisk(true, work) : work));
         }
 
         @Override
@@ -337,7 +389,7 @@ public final class SimulatedProcess implements BrokerEnvironment {
     }
 
     @Override
-    public Clock clock() {
+    public ClusterClock clock() {
         return clock;
     }
 
@@ -401,6 +453,11 @@ public final class SimulatedProcess implements BrokerEnvironment {
 
     @Override
     public void maxConnections(int max) {}
+
+    @Override
+    public void closeConnections() {
+        network.cutConnectionsTo(this, listener);
+    }
 
     @Override
     public int connectionCount() {

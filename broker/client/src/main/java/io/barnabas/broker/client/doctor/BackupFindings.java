@@ -56,13 +56,17 @@ record BackupFindings(HealthCheck.HealthFacts facts, long nowMs) {
         boolean isAutomatic = health.backupIntervalMs() > 0;
         long ageMs = nowMs - health.completeBackupMs();
         boolean isOld = ageMs > OLD_MS && ageMs / 2 > (isAutomatic ? health.backupIntervalMs() : MANUAL_INTERVAL_MS);
-        if (health.completeBackupMs() >= 0 && !isOld && !health.isBackupIncomplete()) {
+        // It would look young until its date has come.
+        boolean isMisdated = ageMs < -OLD_MS;
+        if (health.completeBackupMs() >= 0 && !isOld && !isMisdated && !health.isBackupIncomplete()) {
             return Optional.empty();
         }
 
         var age = health.completeBackupMs() < 0
                 ? "The cluster has no complete backup."
-                : "The newest complete backup is " + Durations.inWords(ageMs) + " old.";
+                : isMisdated
+                        ? "The newest complete backup is dated " + Durations.inWords(-ageMs) + " in the future."
+                        : "The newest complete backup is " + Durations.inWords(ageMs) + " old.";
         var schedule = isAutomatic
                 ? "A backup is due every " + Durations.inWords(health.backupIntervalMs()) + "."
                 : "remote.backup.interval.ms turns automatic backups off.";

@@ -3,21 +3,42 @@ package io.barnabas.broker.client.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.text.Durations;
 import io.barnabas.broker.text.Size;
+import io.barnabas.protocol.message.NodeReportResponse.HungDirectory;
 import io.barnabas.protocol.message.NodeReportResponse.MetadataDisk;
 
-/** Names the disks that are full, or will be. */
+/** Names the disks that hang, are full, or will be. */
 record DiskFindings(ClusterSnapshot cluster, HealthCheck.HealthFacts facts) {
     List<Finding> all() {
         var findings = new ArrayList<Finding>();
         facts.disks().forEach(disk -> findings.add(ofBroker(disk)));
         facts.nodes().forEach((node, health) -> {
+            health.hungDirectories().forEach(directory -> findings.add(hung(node, directory)));
             var disk = health.metadataDisk();
             if (TightDisk.lackingBytes(disk.totalBytes(), disk.usableBytes(), 0) > 0) {
                 findings.add(ofController(node, disk));
             }
         });
         return findings;
+    }
+
+    private static Finding hung(int node, HungDirectory directory) {
+        boolean isOver = directory.waitedMs() == 0;
+        return new Finding(
+                FindingKind.DISK_HUNG,
+                isOver ? Severity.WARNING : Severity.CRITICAL,
+                "The disk of " + directory.path() + " on node " + node + (isOver ? " has hung." : " hangs."),
+                List.of(String.valueOf(node)),
+                List.of(
+                        isOver
+                                ? "It answers again, but has not been prompt for long enough."
+                                : "A write or an fsync has been waiting for " + Durations.inWords(directory.waitedMs())
+                                        + ".",
+                        "Partitions continue on other brokers if these have replicas in sync."),
+                List.of(Remedy.byHand(
+                        "Check the disk or the volume, and the kernel's log. The node returns by itself when"
+                                + " the disk works.")));
     }
 
     private Finding ofBroker(TightDisk disk) {

@@ -4,6 +4,7 @@ import java.util.Locale;
 
 /** What the doctor can find. Findings of one severity are listed in this order, causes before their effects. */
 public enum FindingKind {
+    DISK_HUNG,
     NO_CONTROLLER,
     VOTER_LOCKED_OUT,
     ADDRESS_UNREACHABLE,
@@ -12,6 +13,7 @@ public enum FindingKind {
     NODE_FLAPPING,
     VOTER_AWAY,
     TOO_FEW_BROKERS,
+    CLOCK_WRONG,
     LOG_DIR_FAILED,
     RECORDS_LOST,
     RECORDS_SET_ASIDE,

@@ -13,11 +13,15 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.NodeHealth;
 
-/** Asks each node about its disks, memory, connections, certificates, backups and audit log. */
+/** Asks each node about its disks, clock, memory, connections, certificates, backups and audit log. */
 final class HealthCheck implements Check<HealthCheck.HealthFacts> {
     /** @param nodes the brokers and controllers that have reported their health */
     record HealthFacts(
-            SortedMap<Integer, NodeHealth> nodes, TieringReport store, UploadLags uploads, List<TightDisk> disks) {}
+            SortedMap<Integer, NodeHealth> nodes,
+            TieringReport store,
+            UploadLags uploads,
+            List<TightDisk> disks,
+            ClockFindings clocks) {}
 
     @Override
     public String subject() {
@@ -27,6 +31,7 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
     @Override
     public HealthFacts read(Client client, ClusterSnapshot cluster, Consumer<Unchecked> unchecked) {
         var nodes = ofBrokers(client, cluster, unchecked);
+        var aheadMs = aheadMs(nodes, client.clock().wallClockMs());
         var store = new TieringAdmin(client).withoutPartitions(cluster.answering());
         var storeUnknown = nodes.keySet().stream()
                 .filter(id -> !store.access().containsKey(id))
@@ -34,13 +39,26 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
         if (!storeUnknown.isEmpty()) {
             unchecked.accept(Unchecked.notReported("the object store on " + Phrases.nodes(storeUnknown)));
         }
-        nodes.putAll(ofControllers(cluster, unchecked));
+        var controllers = ofControllers(cluster, unchecked);
+        nodes.putAll(controllers);
+        aheadMs.putAll(aheadMs(controllers, cluster.nowMs()));
         boolean isTiered = nodes.values().stream().anyMatch(NodeHealth::hasTieredTopics);
         return new HealthFacts(
                 nodes,
                 store,
                 isTiered ? UploadLags.read(client, cluster) : UploadLags.NONE,
-                TightDisk.read(client, cluster, nodes, store));
+                TightDisk.read(client, cluster, nodes, store),
+                new ClockFindings(aheadMs));
+    }
+
+    private static SortedMap<Integer, Long> aheadMs(SortedMap<Integer, NodeHealth> nodes, long nowMs) {
+        var aheadMs = new TreeMap<Integer, Long>();
+        nodes.forEach((node, health) -> {
+            if (health.machineClockMs() >= 0) {
+                aheadMs.put(node, health.machineClockMs() - nowMs);
+            }
+        });
+        return aheadMs;
     }
 
     private SortedMap<Integer, NodeHealth> ofBrokers(
@@ -98,6 +116,7 @@ final class HealthCheck implements Check<HealthCheck.HealthFacts> {
     public List<Finding> judge(ClusterSnapshot cluster, HealthFacts facts) {
         var findings = new ArrayList<>(new BackupFindings(facts, cluster.nowMs()).all());
         findings.addAll(facts.uploads().findings());
+        findings.addAll(facts.clocks().all());
         findings.addAll(new DiskFindings(cluster, facts).all());
         findings.addAll(new DamageFindings(facts).all());
         findings.addAll(new SetAsideFindings(facts).all());

@@ -40,7 +40,8 @@ record RefusalAdvice(FindingKind kind, String advice) {
                     case INVALID_RECORD, CORRUPT_MESSAGE ->
                         "Correct the producer. A topic with cleanup.policy=compact needs a key in each record.";
                     case INVALID_TIMESTAMP ->
-                        "Correct the producer's clock or timestamps, which are in milliseconds, or widen the topic's"
+                        "Correct the clock of the broker or the producer, whichever is wrong. If both are right, correct the"
+                                + " timestamps, which are in milliseconds, or widen the topic's"
                                 + " message.timestamp.before.max.ms and message.timestamp.after.max.ms.";
                     case POLICY_VIOLATION ->
                         "If \"barnabas mirror status\" lists the topic, write to the source until the cut-over."

@@ -1,0 +1,157 @@
+package io.barnabas.broker.time;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+import io.barnabas.storage.runtime.Clock;
+
+/**
+ * The time of day of a broker (decision 95). It is that of its machine, unless other nodes contradict that, or have not
+ * confirmed its last leap yet. Thread-safe.
+ */
+public final class ClusterClock implements Clock {
+    /** Clocks that differ by no more agree. */
+    public static final long TOLERANCE_MS = 60_000;
+
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
+    private final Clock machine;
+    private volatile Verdict verdict = new Verdict(Basis.UNDECIDED, UNKNOWN);
+
+    private enum Basis {
+        /** There is nobody to compare with. */
+        ALONE,
+        /** Two clocks have shown the offset. */
+        AGREED,
+        /** No two clocks agree. Data is dated by the latest and expires by the earliest, so none goes early. */
+        UNDECIDED
+    }
+
+    /**
+     * An offset is a time of day minus the steady time, and changes only if a clock leaps.
+     *
+     * @param offsetMs the agreed one, or else the highest of the other nodes
+     * @param lowestMs the lowest offset of the other nodes, if none is agreed
+     */
+    private record Verdict(Basis basis, long offsetMs, long lowestMs) {
+        Verdict(Basis basis, long offsetMs) {
+            this(basis, offsetMs, offsetMs);
+        }
+    }
+
+    /**
+     * What another node has told, as offsets from this node's steady time.
+     *
+     * @param agreedMs empty unless that node has found two clocks that agree
+     */
+    public record Reading(long machineMs, OptionalLong agreedMs) {}
+
+    public ClusterClock(Clock machine) {
+        this.machine = machine;
+    }
+
+    @Override
+    public long nowMs() {
+        long ownMs = machine.nowMs();
+        var known = verdict;
+        if (known.offsetMs == UNKNOWN) {
+            return ownMs;
+        }
+        long otherMs = steadyMs() + known.offsetMs;
+        if (known.basis == Basis.UNDECIDED) {
+            return Math.max(ownMs, otherMs);
+        }
+        return agree(ownMs, otherMs) ? ownMs : otherMs;
+    }
+
+    @Override
+    public long expiryLimitMs() {
+        var known = verdict;
+        if (known.basis != Basis.UNDECIDED) {
+            return nowMs();
+        }
+        return known.offsetMs == UNKNOWN ? 0 : Math.min(machine.nowMs(), steadyMs() + known.lowestMs);
+    }
+
+    @Override
+    public long unconfirmedMs() {
+        return verdict.basis == Basis.AGREED ? Math.max(0, machine.nowMs() - nowMs()) : 0;
+    }
+
+    /** The clock of the machine. */
+    public Clock machine() {
+        return machine;
+    }
+
+    /** Empty unless two clocks have agreed. */
+    public OptionalLong agreedMs() {
+        return verdict.basis == Basis.AGREED ? OptionalLong.of(nowMs()) : OptionalLong.empty();
+    }
+
+    /** Whether another clock has confirmed that of the machine, which has not leapt since. */
+    public boolean isConfirmed() {
+        var known = verdict;
+        return known.basis == Basis.AGREED && agree(ownOffsetMs(), known.offsetMs);
+    }
+
+    public synchronized void useMachine() {
+        verdict = new Verdict(Basis.ALONE, UNKNOWN);
+    }
+
+    /** Ends {@link #useMachine}. */
+    public synchronized void awaitOthers() {
+        if (verdict.basis == Basis.ALONE) {
+            verdict = new Verdict(Basis.UNDECIDED, UNKNOWN);
+        }
+    }
+
+    /** Takes what one or more other nodes have just told. */
+    public synchronized void compare(List<Reading> others) {
+        var clocks = new ArrayList<>(List.of(ownOffsetMs()));
+        if (verdict.basis == Basis.AGREED) {
+            // The steady clock vouches for the last agreement. It counts only beside a clock of another machine.
+            clocks.add(verdict.offsetMs);
+        }
+        int firstOther = clocks.size();
+        others.forEach(other -> clocks.add(other.machineMs));
+        for (int one = 0; one < clocks.size(); one++) {
+            for (int other = Math.max(one + 1, firstOther); other < clocks.size(); other++) {
+                if (agree(clocks.get(one), clocks.get(other))) {
+                    verdict = new Verdict(Basis.AGREED, clocks.get(one));
+                    return;
+                }
+            }
+        }
+        if (verdict.basis != Basis.AGREED) {
+            verdict = withoutAgreement(others);
+        }
+    }
+
+    private static Verdict withoutAgreement(List<Reading> others) {
+        var agreedMs =
+                others.stream().flatMapToLong(other -> other.agreedMs.stream()).min();
+        var offsets = others.stream().mapToLong(Reading::machineMs).summaryStatistics();
+        return agreedMs.isPresent()
+                ? new Verdict(Basis.AGREED, agreedMs.getAsLong())
+                : new Verdict(Basis.UNDECIDED, offsets.getMax(), offsets.getMin());
+    }
+
+    private long ownOffsetMs() {
+        return machine.nowMs() - steadyMs();
+    }
+
+    private static boolean agree(long oneMs, long otherMs) {
+        return Math.abs(oneMs - otherMs) <= TOLERANCE_MS;
+    }
+
+    @Override
+    public long nanoTime() {
+        return machine.nanoTime();
+    }
+
+    @Override
+    public void sleep(long ms) throws InterruptedException {
+        machine.sleep(ms);
+    }
+}
