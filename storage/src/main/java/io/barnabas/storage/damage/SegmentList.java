@@ -26,8 +26,10 @@ import io.barnabas.storage.segment.SegmentNames;
  *
  * @param segments oldest first
  * @param beforeDamage by the base offsets of the damaged segments
+ * @param compactionReach the cleaner's checkpoint may be lower: it is written later, and goes back for a repair. −1 if unknown
  */
-public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Long, WholeSegment> beforeDamage) {
+public record SegmentList(
+        List<ListedSegment> segments, LogDamage damage, Map<Long, WholeSegment> beforeDamage, long compactionReach) {
     public static final SegmentList EMPTY = new SegmentList(List.of(), LogDamage.NONE);
     public static final String FILE = OwnFile.SEGMENT_LIST.fileName();
 
@@ -40,12 +42,17 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Lo
     /** The size of the active segment, which is listed only for its transaction index. */
     public static final long GROWING = -1;
 
+    public static final long NO_REACH = -1;
+
+    /** Stands where a base offset does, in the line that has the reach of compaction. */
+    private static final long WHOLE_LOG = Long.MIN_VALUE;
+
     private static final int FIELDS = 5;
     private static final String SEGMENT = "segment";
     private static final String CHECKSUM = "checksum";
 
     public SegmentList(List<ListedSegment> segments, LogDamage damage) {
-        this(segments, damage, Map.of());
+        this(segments, damage, Map.of(), NO_REACH);
     }
 
     /**
@@ -91,7 +98,7 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Lo
     }
 
     public SegmentList withoutSegments() {
-        return new SegmentList(List.of(), damage);
+        return new SegmentList(List.of(), damage, Map.of(), compactionReach);
     }
 
     /** Throws a {@code DamagedFileException} if the file itself is damaged. */
@@ -106,11 +113,14 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Lo
         var segments = new ArrayList<ListedSegment>();
         var ranges = new ArrayList<DamagedRange>();
         var beforeDamage = new HashMap<Long, WholeSegment>();
+        long reach = NO_REACH;
         for (var fields : lines.subList(0, last)) {
             long base = CheckpointText.number(file, fields[1]);
             long first = CheckpointText.number(file, fields[2]);
             long second = CheckpointText.number(file, fields[3]);
-            if (fields[0].equals(SEGMENT) && base < 0) {
+            if (fields[0].equals(SEGMENT) && base == WHOLE_LOG) {
+                reach = CheckpointText.number(file, fields[4]);
+            } else if (fields[0].equals(SEGMENT) && base < 0) {
                 beforeDamage.put(~base, new WholeSegment(second, CheckpointText.number(file, fields[4])));
             } else if (fields[0].equals(SEGMENT)) {
                 segments.add(new ListedSegment(base, first, second, CheckpointText.number(file, fields[4])));
@@ -119,7 +129,7 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Lo
                 ranges.add(new DamagedRange(base, first, second, DamagedRange.NO_POSITION, cause));
             }
         }
-        return new SegmentList(List.copyOf(segments), LogDamage.NONE.with(ranges), Map.copyOf(beforeDamage));
+        return new SegmentList(List.copyOf(segments), LogDamage.NONE.with(ranges), Map.copyOf(beforeDamage), reach);
     }
 
     /** Replaces the file, durably. A list with damage gets a {@link DowngradeBar} first. */
@@ -129,6 +139,9 @@ public record SegmentList(List<ListedSegment> segments, LogDamage damage, Map<Lo
         }
         var lines = new ArrayList<String>();
         // Release 0.6.0 takes an unknown kind of line for damage, but ignores a growing segment that does not exist.
+        if (compactionReach != NO_REACH) {
+            lines.add(line(SEGMENT, WHOLE_LOG, GROWING, 0, Long.toString(compactionReach)));
+        }
         new TreeMap<>(beforeDamage)
                 .forEach((base, whole) -> lines.add(
                         line(SEGMENT, ~base, GROWING, whole.sizeBytes(), Long.toString(whole.compactionReach()))));

@@ -139,6 +139,7 @@ final class LogState {
         this.flusher = new Flusher(
                 context, epochs, topicId, loaded.recoveryPoint(), chain.active().baseOffset(), onStableStorage, nowMs);
         this.recoveryCheckpoint = new RecoveryCheckpoint(flusher, loaded.recoveryPoint());
+        this.compactionReach = loaded.compactionReach();
         takeDamage(loaded.damage());
         DamagedSegments.recall(this, loaded.listed());
         updateView();

@@ -54,6 +54,7 @@ public final class LogSwap {
                 from.producers,
                 from.damage,
                 null,
+                from.compactionReach,
                 from.unlisted.notes());
         return PartitionLog.of(new LogState(
                         context,
@@ -192,6 +193,7 @@ public final class LogSwap {
                 source.producers,
                 LogDamage.NONE,
                 null,
+                source.compactionReach,
                 List.of());
         var state = new LogState(
                 context,

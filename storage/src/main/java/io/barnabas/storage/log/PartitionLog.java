@@ -86,8 +86,8 @@ public final class PartitionLog {
     public static PartitionLog create(LogContext context, Uuid topicId, LogConfig config, long nowMs) {
         var empty = List.of(Segment.create(context.directory().files(), context.path(), 0, nowMs));
         var epochs = LeaderEpochs.empty(context.disk(), context.path());
-        var loaded =
-                new LoadedLog(empty, 0, 0, 0, epochs, ledger(context), LogDamage.NONE, SegmentList.EMPTY, List.of());
+        var loaded = new LoadedLog(
+                empty, 0, 0, 0, epochs, ledger(context), LogDamage.NONE, SegmentList.EMPTY, NEVER_CLEANED, List.of());
         var idFile = TopicIdFile.of(context.disk(), context.path(), topicId);
         return new PartitionLog(new LogState(context, idFile, config, loaded, 0, NEVER_CLEANED, false, nowMs));
     }

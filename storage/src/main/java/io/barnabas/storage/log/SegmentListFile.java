@@ -120,7 +120,7 @@ final class SegmentListFile {
             }
         }
         var disk = log.context.disk();
-        if (!tryToWrite(new SegmentList(kept, now.damage(), now.beforeDamage()))) {
+        if (!tryToWrite(new SegmentList(kept, now.damage(), now.beforeDamage(), log.compactionReach))) {
             // This needs no space, and a deletion is what frees some.
             disk.delete(log.context.path().resolve(SegmentList.SEAL));
             disk.forceDirectory(log.context.path());
@@ -235,6 +235,12 @@ final class SegmentListFile {
         if (withActive && !view.active().transactionIndex().isEmpty()) {
             segments.add(ListedSegment.of(view.active(), SegmentList.GROWING));
         }
-        return new SegmentList(segments, view.damage(), view.damage().isEmpty() ? Map.of() : log.beforeDamage);
+        return segments.isEmpty() && view.damage().isEmpty()
+                ? SegmentList.EMPTY
+                : new SegmentList(
+                        segments,
+                        view.damage(),
+                        view.damage().isEmpty() ? Map.of() : log.beforeDamage,
+                        log.compactionReach);
     }
 }

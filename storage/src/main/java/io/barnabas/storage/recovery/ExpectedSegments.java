@@ -286,7 +286,7 @@ final class ExpectedSegments {
     private void save(List<ListedSegment> segments, LogDamage damage) throws IOException {
         isUpToDate = false;
         try {
-            new SegmentList(segments, damage, list.beforeDamage()).write(log.disk(), directory);
+            new SegmentList(segments, damage, list.beforeDamage(), list.compactionReach()).write(log.disk(), directory);
         } catch (IOException e) {
             if (!logDirectory.isFullOrOutOfDescriptors(e)) {
                 throw e;
@@ -348,6 +348,10 @@ final class ExpectedSegments {
             }
         }
         return kept;
+    }
+
+    long compactionReach() {
+        return list.compactionReach();
     }
 
     /** What the file has; null if it must be written in any case. */

@@ -24,4 +24,5 @@ public record LoadedLog(
         ProducerLedger producers,
         LogDamage damage,
         SegmentList listed,
+        long compactionReach,
         List<SegmentList.RollNote> rollNotes) {}

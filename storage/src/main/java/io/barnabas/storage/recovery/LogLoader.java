@@ -83,6 +83,7 @@ public final class LogLoader {
                 producers,
                 damage,
                 expected.stored(),
+                Math.min(expected.compactionReach(), nextOffset),
                 expected.keepNotesOf(segments, damage));
         return new Recovered<>(loaded, found.loss());
     }

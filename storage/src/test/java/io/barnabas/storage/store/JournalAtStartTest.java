@@ -5,9 +5,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 
+import io.barnabas.storage.compaction.CompactionSettings;
+import io.barnabas.storage.compaction.Compactor;
 import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.Batches;
+import io.barnabas.storage.log.Durability;
+import io.barnabas.storage.log.LogConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +33,32 @@ class JournalAtStartTest extends InjuredLogFixture {
         disk.cut(file(0), 2 * BATCH_BYTES);
 
         assertOpens("end 4, holes [], aside []");
+    }
+
+    /** The checkpoint of the cleaner lags behind a compaction, and goes back with each repair. */
+    @Test
+    void theJournalBringsNoCompactedRecordBack() throws IOException {
+        log.reconfigure(
+                LogConfig.builder().durability(Durability.FSYNC).compact(true).build());
+        for (var value : List.of("replaced", "latest")) {
+            StoredLogs.append(log, Batches.of(Batches.record(NOW, "key", value)), 0, AppendOrigin.CLIENT, NOW);
+            var commit = store.newGroupCommit();
+            commit.add(log);
+            commit.run();
+        }
+        log.skipTo(2, NOW);
+        log.flush(NOW);
+        log.listSegments();
+        var compactor = new Compactor(
+                store, () -> List.of(log), (owned, task) -> task.run(), CompactionSettings.DEFAULT, () -> NOW);
+        assertTrue(compactor.compactDirtiest());
+        end(RunEnding.UNKNOWN);
+        disk.delete(file(0));
+        disk.delete(DATA.resolve("cleaner-offset-checkpoint"));
+
+        open();
+
+        assertTrue(state().startsWith("end 2, holes [0..2]"), this::state);
     }
 
     @Test
