@@ -264,7 +264,7 @@ final class ControllerServer implements ControlPlane {
         if (hasOwnDisk()) {
             watch.reportTo(telemetry);
         }
-        watch.start(Optional::empty, state -> {
+        watch.start(state -> {
             diskState = state;
             if (awaitsDisk()) {
                 follower.start();

@@ -121,7 +121,7 @@ final class ReplicasPart implements BrokerPart {
         stallReports = new StallReports(stalled, logs.clock());
         context.telemetry().healthSource(stallReports::addTo);
         started.add(new Maintenance(logs, partitions, stalled, maintenancePeriods(), timer, environment.threads()));
-        hungDisks = new HungDisks(workers, partitions, environment::closeConnections);
+        hungDisks = new HungDisks(partitions, environment::closeConnections);
         for (var directory : logs.directories()) {
             var watch = new DiskWatch(
                     directory.path(),

@@ -16,7 +16,8 @@ import io.barnabas.storage.store.LogStore;
 
 /** The part of a broker that reports its state to commands such as {@code barnabas doctor}. */
 final class ReportsPart implements BrokerPart {
-    private final List<Handler<?>> handlers;
+    private final NodeReportHandler reports;
+    private final StrayLogsHandler strays;
 
     ReportsPart(
             BrokerContext context,
@@ -27,8 +28,8 @@ final class ReportsPart implements BrokerPart {
             TransactionsPart transactions,
             ShareFetchPart shareFetch) {
         var clock = context.environment().clock();
-        var strays = new StrayLogsHandler(logs, context.environment().readThreads());
-        var reports = new NodeReportHandler(
+        strays = new StrayLogsHandler(logs, context.environment().readThreads());
+        reports = new NodeReportHandler(
                 context.telemetry(),
                 groups.coordinator().rebalances(),
                 new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
@@ -51,11 +52,16 @@ final class ReportsPart implements BrokerPart {
                 strays::count,
                 () -> Build.read().version(),
                 clock);
-        handlers = List.of(reports, strays);
+    }
+
+    /** Other brokers ask for the time, and send only what is listed for them. */
+    @Override
+    public List<Handler<?>> handlers(HandlerContext shared) {
+        return List.of(reports);
     }
 
     @Override
     public List<Handler<?>> unlistedHandlers(HandlerContext shared) {
-        return handlers;
+        return List.of(strays);
     }
 }

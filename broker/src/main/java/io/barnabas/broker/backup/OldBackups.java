@@ -84,7 +84,12 @@ final class OldBackups {
         var timesMs = List.copyOf(byTime.keySet());
         var damage = new KnownDamage(store.store());
         var expired = BackupRetention.of(retention)
-                .expired(timesMs, clock.delayMs(), clock.calendarMs(), each -> quality(byTime.get(each), damage));
+                .expired(
+                        timesMs,
+                        each -> byTime.get(each).name().timeMs(),
+                        clock.delayMs(),
+                        clock.calendarMs(),
+                        each -> quality(byTime.get(each), damage));
         for (long timeMs : expired) {
             var name = byTime.get(timeMs).name();
             // A backup that is being made may take over pointers from the last complete one.

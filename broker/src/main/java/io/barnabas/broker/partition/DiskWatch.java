@@ -3,9 +3,7 @@ package io.barnabas.broker.partition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
@@ -21,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * Finds the {@link DiskState} of one directory (decision 94). It counts its looks instead of the time, so that a pause of
  * this process is not taken for one of the disk. Any thread.
  */
+@SuppressWarnings("try") // An interrupted close must end the shutdown, as for the other parts.
 public final class DiskWatch implements AutoCloseable {
     /** Its content means nothing. */
     public static final String PROBE_FILE = ".probe";
@@ -38,8 +37,6 @@ public final class DiskWatch implements AutoCloseable {
     private volatile boolean isProbing;
 
     // Guarded by this object.
-    private Optional<Object> lastWrite = Optional.empty();
-    private int writeLooks;
     private int probeLooks;
     private int missingLooks;
     private boolean isReported;
@@ -66,28 +63,23 @@ public final class DiskWatch implements AutoCloseable {
         telemetry.healthSource(this::addTo);
     }
 
-    /**
-     * @param oldestWrite stands for the oldest unfinished write of others
-     * @param listener gets the result of each look, and must not block
-     */
-    public void start(Supplier<Optional<Object>> oldestWrite, Consumer<DiskState> listener) {
+    /** The listener gets the result of each look, and must not block. */
+    public void start(Consumer<DiskState> listener) {
         timer.schedule(lookMs, () -> {
-            if (look(oldestWrite.get())) {
-                start(oldestWrite, listener);
+            if (look()) {
+                start(listener);
                 listener.accept(state);
             }
         });
     }
 
     /** Returns false after {@link #close}. */
-    private synchronized boolean look(Optional<Object> write) {
+    private synchronized boolean look() {
         if (isClosed) {
             return false;
         }
-        writeLooks = write.isPresent() && write.equals(lastWrite) ? writeLooks + 1 : 0;
-        lastWrite = write;
         probeLooks = isProbing ? probeLooks + 1 : 0;
-        judge(Math.max(writeLooks, probeLooks));
+        judge(probeLooks);
         if (probeLooks == 0) {
             isProbing = true;
             thread.execute(this::probe);
@@ -133,7 +125,7 @@ public final class DiskWatch implements AutoCloseable {
             health.hungDirectories()
                     .add(new HungDirectory()
                             .path(directory.toAbsolutePath().toString())
-                            .waitedMs(state == DiskState.HUNG ? Math.max(writeLooks, probeLooks) * lookMs : 0));
+                            .waitedMs(state == DiskState.HUNG ? probeLooks * lookMs : 0));
         }
     }
 

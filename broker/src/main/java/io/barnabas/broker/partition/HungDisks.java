@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 public final class HungDisks {
     private static final Logger LOG = LoggerFactory.getLogger(HungDisks.class);
 
-    private final Workers workers;
     private final Partitions partitions;
     private final Runnable closeConnections;
     private volatile Runnable whenChanged = () -> {};
@@ -20,14 +19,13 @@ public final class HungDisks {
     private Set<Partition> deposed = Set.of();
 
     /** @param closeConnections closes all that clients and other brokers have opened to this one */
-    public HungDisks(Workers workers, Partitions partitions, Runnable closeConnections) {
-        this.workers = workers;
+    public HungDisks(Partitions partitions, Runnable closeConnections) {
         this.partitions = partitions;
         this.closeConnections = closeConnections;
     }
 
     public void follow(LogDirectory directory, DiskWatch watch) {
-        watch.start(workers.laneOf(directory)::oldestWrite, state -> looked(directory, state));
+        watch.start(state -> looked(directory, state));
     }
 
     /** The listener hears of each new {@link LogDirectory#diskState}, and must not block. */

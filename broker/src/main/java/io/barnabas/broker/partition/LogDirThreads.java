@@ -1,7 +1,6 @@
 package io.barnabas.broker.partition;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,10 +36,6 @@ final class LogDirThreads {
     /** Whether a write took so long a moment ago that no I/O thread should try one. */
     boolean isSlow() {
         return writes.areSlow();
-    }
-
-    Optional<Object> oldestWrite() {
-        return writes.oldestWrite();
     }
 
     /** Notes a write that stalls on an I/O thread. The result must be run when it has ended. */

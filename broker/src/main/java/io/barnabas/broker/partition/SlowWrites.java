@@ -119,11 +119,6 @@ final class SlowWrites {
         }
     }
 
-    /** Stands for the oldest unfinished write. */
-    Optional<Object> oldestWrite() {
-        return oldest().map(Object.class::cast);
-    }
-
     private Optional<Write> oldest() {
         return running.stream().min(Comparator.comparingLong(write -> write.beganNanos));
     }

@@ -33,17 +33,15 @@ final class RetiredFolders {
 
     private final TierContext context;
     private final DeletionGuard guard;
-    private final StoreExpiryClock expiryClock;
     private final ClusterMark mark;
     private final StoreThreads threads;
     private final RetriedJob noting;
     private final RetriedJob emptying;
     private volatile long nextCheckMs = Long.MIN_VALUE;
 
-    RetiredFolders(TierContext context, DeletionGuard guard, StoreExpiryClock expiryClock) {
+    RetiredFolders(TierContext context, DeletionGuard guard) {
         this.context = context;
         this.guard = guard;
-        this.expiryClock = expiryClock;
         mark = guard.mark();
         threads = guard.threads();
         noting = new RetriedJob(context, StoreWork.DELETE, "topics that were just deleted");
@@ -111,7 +109,7 @@ final class RetiredFolders {
                 .map(retention -> retention.get(RetentionKey.DELETE_DELAY_MS))
                 .orElse(Long.MAX_VALUE);
         var due = new DueNotes(layout, delayMs, new ArrayList<>(), new TreeSet<>(), new ArrayList<>());
-        var dueKey = timeKey(layout, expiryClock.delayMs() - delayMs);
+        var dueKey = timeKey(layout, context.clock().expiryMs() - delayMs);
         context.store().list(due.layout.retired(), page -> {
             for (var note : page) {
                 if (note.key().compareTo(dueKey) >= 0 || due.isFull()) {

@@ -7,7 +7,7 @@ import io.barnabas.broker.tier.StoreRetention.RetentionKey;
 import io.barnabas.storage.runtime.Clock;
 
 /**
- * The times by which backups and deleted topics expire (decision 95). They follow a clock that has leapt ahead, or that
+ * The times by which backups expire (decision 95). They follow a clock that has leapt ahead, or that
  * they find at the start, only once that has held for a while. Thread-safe.
  */
 public final class StoreExpiryClock {

@@ -100,7 +100,7 @@ public final class TierManager implements RemoteLogs, AutoCloseable {
         var guard = new DeletionGuard(context, mark, retention, expirers, backups);
         noting = new RetentionRounds(context, guard);
         expiryClock = new StoreExpiryClock(context.clock());
-        retired = new RetiredFolders(context, guard, expiryClock);
+        retired = new RetiredFolders(context, guard);
         sweeps = new SweepRounds(context, guard);
     }
 

@@ -71,7 +71,7 @@ public final class ClusterClock implements Clock {
         if (known.basis != Basis.UNDECIDED) {
             return nowMs();
         }
-        return known.offsetMs == UNKNOWN ? 0 : Math.min(machine.nowMs(), steadyMs() + known.lowestMs);
+        return known.lowestMs == UNKNOWN ? 0 : Math.min(machine.nowMs(), steadyMs() + known.lowestMs);
     }
 
     @Override
@@ -106,35 +106,45 @@ public final class ClusterClock implements Clock {
         }
     }
 
-    /** Takes what one or more other nodes have just told. */
-    public synchronized void compare(List<Reading> others) {
-        var clocks = new ArrayList<>(List.of(ownOffsetMs()));
-        if (verdict.basis == Basis.AGREED) {
-            // The steady clock vouches for the last agreement. It counts only beside a clock of another machine.
-            clocks.add(verdict.offsetMs);
-        }
-        int firstOther = clocks.size();
-        others.forEach(other -> clocks.add(other.machineMs));
-        for (int one = 0; one < clocks.size(); one++) {
-            for (int other = Math.max(one + 1, firstOther); other < clocks.size(); other++) {
-                if (agree(clocks.get(one), clocks.get(other))) {
-                    verdict = new Verdict(Basis.AGREED, clocks.get(one));
-                    return;
-                }
-            }
-        }
+    /** Takes the first answers of a round. They let nothing expire, because two nodes may share a wrong clock. */
+    public synchronized void bound(List<Reading> others) {
         if (verdict.basis != Basis.AGREED) {
-            verdict = withoutAgreement(others);
+            verdict = new Verdict(Basis.UNDECIDED, undecided(others).offsetMs, verdict.lowestMs);
         }
     }
 
-    private static Verdict withoutAgreement(List<Reading> others) {
-        var agreedMs =
-                others.stream().flatMapToLong(other -> other.agreedMs.stream()).min();
+    /** Takes all answers of a round, of which there is at least one. The time that most clocks show wins. */
+    public synchronized void compare(List<Reading> others) {
+        var theirs = others.stream().map(Reading::machineMs).toList();
+        long ownMs = ownOffsetMs();
+        var clocks = new ArrayList<>(List.of(ownMs));
+        if (verdict.basis == Basis.AGREED) {
+            // The steady clock vouches for the last agreement, and wins a tie. It counts only beside another node's
+            // clock.
+            clocks.add(agree(ownMs, verdict.offsetMs) ? 1 : 0, verdict.offsetMs);
+        }
+        clocks.addAll(theirs);
+        long mostVotes = 1;
+        for (long offsetMs : clocks) {
+            long votes = clocks.stream().filter(each -> agree(offsetMs, each)).count();
+            if (votes > mostVotes && theirs.stream().anyMatch(each -> agree(offsetMs, each))) {
+                mostVotes = votes;
+                verdict = new Verdict(Basis.AGREED, offsetMs);
+            }
+        }
+        if (verdict.basis != Basis.AGREED) {
+            others.stream()
+                    .flatMapToLong(other -> other.agreedMs.stream())
+                    .min()
+                    .ifPresentOrElse(
+                            agreedMs -> verdict = new Verdict(Basis.AGREED, agreedMs),
+                            () -> verdict = undecided(others));
+        }
+    }
+
+    private static Verdict undecided(List<Reading> others) {
         var offsets = others.stream().mapToLong(Reading::machineMs).summaryStatistics();
-        return agreedMs.isPresent()
-                ? new Verdict(Basis.AGREED, agreedMs.getAsLong())
-                : new Verdict(Basis.UNDECIDED, offsets.getMax(), offsets.getMin());
+        return new Verdict(Basis.UNDECIDED, offsets.getMax(), offsets.getMin());
     }
 
     private long ownOffsetMs() {

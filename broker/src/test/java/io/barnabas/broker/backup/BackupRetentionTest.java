@@ -21,15 +21,19 @@ class BackupRetentionTest {
     private static List<Long> expired(int days, Quality... backups) {
         var timesMs = LongStream.range(0, backups.length).boxed().toList();
         return new BackupRetention(HOUR_MS, days, 0)
-                .expired(timesMs, DAY_MS, DAY_MS, timeMs -> backups[timeMs.intValue()]);
+                .expired(timesMs, timeMs -> timeMs, DAY_MS, DAY_MS, timeMs -> backups[timeMs.intValue()]);
     }
 
     @Test
     void theDelayCountsFromTheNextBackup() {
         var retention = new BackupRetention(DAY_MS, 0, 0);
         assertEquals(
-                List.of(), retention.expired(List.of(0L, DAY_MS), 2 * DAY_MS - 1, 2 * DAY_MS - 1, timeMs -> COMPLETE));
-        assertEquals(List.of(0L), retention.expired(List.of(0L, DAY_MS), 2 * DAY_MS, 2 * DAY_MS, timeMs -> COMPLETE));
+                List.of(),
+                retention.expired(
+                        List.of(0L, DAY_MS), timeMs -> timeMs, 2 * DAY_MS - 1, 2 * DAY_MS - 1, timeMs -> COMPLETE));
+        assertEquals(
+                List.of(0L),
+                retention.expired(List.of(0L, DAY_MS), timeMs -> timeMs, 2 * DAY_MS, 2 * DAY_MS, timeMs -> COMPLETE));
     }
 
     @Test
@@ -51,8 +55,8 @@ class BackupRetentionTest {
         long fridayMs = Instant.parse("2026-03-20T12:00:00Z").toEpochMilli();
         for (long nowMs = fridayMs - 40 * DAY_MS; nowMs <= fridayMs; nowMs += HOUR_MS) {
             listed.add(nowMs);
-            listed.removeAll(
-                    retention.expired(listed, nowMs, nowMs, timeMs -> timeMs % DAY_MS == 0 ? INCOMPLETE : COMPLETE));
+            listed.removeAll(retention.expired(
+                    listed, timeMs -> timeMs, nowMs, nowMs, timeMs -> timeMs % DAY_MS == 0 ? INCOMPLETE : COMPLETE));
         }
         assertEquals(
                 List.of("03-02T01", "03-09T01", "03-16T01", "03-18T01", "03-19T01", "03-20T01", "03-20T12"),

@@ -1,6 +1,7 @@
 package io.barnabas.broker.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The backups of a single node whose clock is wrong for a while. */
@@ -27,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BackupClockTest {
     private static final long PRODUCER = 4_711L << 20;
     private static final long DELAY_MS = 10_000;
+    private static final long WEEK_MS = Duration.ofDays(7).toMillis();
     private static final long WEEKS_MS = Duration.ofDays(60).toMillis();
 
     private final UnexpectedFailures failures = new UnexpectedFailures(true);
@@ -95,6 +96,34 @@ class BackupClockTest {
         run.await("the weekly backup expires", () -> !isListed(weekly));
     }
 
+    @Test
+    void weeklyBackupsOutlastAMisdatedOneWhoseDateHasCome() {
+        clocks.leap(1, 3 * WEEK_MS);
+        backUp();
+        clocks.endLeap();
+        var kept = new ArrayList<>(List.of(weekly));
+        for (int week = 0; week < 3; week++) {
+            clocks.advanceAll(WEEK_MS);
+            kept.add(backUp());
+        }
+        time.pass(5 * DELAY_MS);
+        assertEquals(
+                kept.subList(0, 3),
+                kept.stream().filter(this::isListed).limit(3).toList());
+    }
+
+    @Test
+    void weeklyBackupsOutlastAClockThatIsBehind() {
+        clocks.advanceAll(WEEK_MS);
+        var second = backUp();
+        clocks.leap(1, -WEEKS_MS);
+        backUp();
+        time.pass(3 * DELAY_MS);
+        backUp();
+        time.pass(5 * DELAY_MS);
+        assertTrue(isListed(weekly) && isListed(second));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, -1})
     void laterBackupsHaveTheirTrueTimesAndComeLast(int direction) {
@@ -113,7 +142,12 @@ class BackupClockTest {
                 .newName("restored");
         assertEquals(later.name(), run.admin.job(restore, () -> false).backup());
         time.pass(5 * DELAY_MS);
-        assertFalse(isListed(misdated));
         assertTrue(isListed(weekly) && isListed(later));
+
+        clocks.advanceAll(6 * WEEK_MS);
+        backUp();
+        clocks.advanceAll(Duration.ofDays(1).toMillis());
+        restart();
+        run.await("the misdated backup expires with the others of its time", () -> !isListed(misdated));
     }
 }

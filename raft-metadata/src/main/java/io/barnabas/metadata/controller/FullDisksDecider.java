@@ -111,7 +111,7 @@ final class FullDisksDecider {
         // The disks of one storage system hang together, but their brokers do not report that at the same moment.
         IntPredicate isPrompt = replica -> takesRecords(image, partition, replica)
                 && !sessions.isSlow(image.cluster().broker(replica), partition.directoryOf(replica));
-        return report.hungLogDirs().contains(directory)
+        return sessions.hangs(image.cluster().broker(broker), directory)
                 ? giveWay(image, topic, partition, broker, true, isPrompt)
                 : null;
     }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.metadata.controller.BrokerProcesses.Observations;
 import io.barnabas.metadata.image.BrokerImage;
+import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
@@ -41,7 +42,7 @@ final class Sessions {
         Set<Uuid> fullDirectories = Set.of();
         /** The log directories whose disks hang. */
         Set<Uuid> hungDirectories = Set.of();
-        /** Those whose disks may hang soon, or again. */
+        /** Those, and the ones whose disks may hang soon, or again. */
         Set<Uuid> slowDirectories = Set.of();
         /** The replicas that lack records, and could not repair themselves. */
         Set<PartitionId> damaged = Set.of();
@@ -189,14 +190,26 @@ final class Sessions {
 
     /** Like {@link #full}, for disks that make writes wait. */
     void waiting(BrokerImage broker, List<Uuid> slow, List<Uuid> hung) {
-        of(broker).slowDirectories = Set.copyOf(slow);
-        of(broker).hungDirectories = Set.copyOf(hung);
+        of(broker).slowDirectories = withUnassigned(
+                broker, Stream.concat(slow.stream(), hung.stream()).toList());
+        of(broker).hungDirectories = withUnassigned(broker, hung);
+    }
+
+    /** A new replica has no directory yet, but will be in one of its broker. */
+    private static Set<Uuid> withUnassigned(BrokerImage broker, List<Uuid> directories) {
+        boolean areAll = !directories.isEmpty() && directories.containsAll(broker.directories());
+        return Stream.concat(
+                        directories.stream(), Stream.of(DirectoryIds.UNASSIGNED).filter(id -> areAll))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    boolean hangs(BrokerImage broker, Uuid directory) {
+        return of(broker).hungDirectories.contains(directory);
     }
 
     /** Whether a replica in this log directory can take the records of clients, as far as its disk matters. */
     boolean takesRecords(BrokerImage broker, Uuid directory) {
-        return !of(broker).fullDirectories.contains(directory)
-                && !of(broker).hungDirectories.contains(directory);
+        return !of(broker).fullDirectories.contains(directory) && !hangs(broker, directory);
     }
 
     boolean isSlow(BrokerImage broker, Uuid directory) {

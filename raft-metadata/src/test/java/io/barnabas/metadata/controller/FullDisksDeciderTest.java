@@ -3,10 +3,12 @@ package io.barnabas.metadata.controller;
 import java.util.List;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FullLogDirsRequest;
+import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -96,6 +98,17 @@ class FullDisksDeciderTest {
         hasSpace(1);
         image = image.applyAll(deciders.electPreferred(image).records());
         assertEquals(1, partition().leader());
+    }
+
+    @Test
+    void aNewReplicaWithoutADirectoryGivesWayIfAllDisksOfItsBrokerHang() {
+        image = image.apply(new PartitionChangeRecord()
+                .topicId(image.topics().byName("t").id())
+                .partitionId(0)
+                .directories(List.of(DirectoryIds.UNASSIGNED, Deciders.directory(2), Deciders.directory(3))));
+        report(1, new FullLogDirsRequest().hungLogDirs(List.of(Deciders.directory(1))));
+        assertEquals(2, partition().leader());
+        assertEquals(List.of(2, 3), partition().isr());
     }
 
     @Test

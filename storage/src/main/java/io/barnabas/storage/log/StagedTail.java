@@ -113,6 +113,11 @@ final class StagedTail {
         try {
             log.topicId.ensureWritten();
             log.chain.write();
+            var active = log.chain.active();
+            if (active.sizeBytes() > sizeBefore && active.maxTimestamp().timestampMs() < 0) {
+                // Such a segment expires by the time of its file, and the machine's clock may be behind.
+                active.log().backdate(nowMs);
+            }
         } catch (IOException e) {
             throw appendFailed("write to", e, nowMs);
         }

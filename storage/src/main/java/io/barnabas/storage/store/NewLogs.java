@@ -144,11 +144,14 @@ final class NewLogs {
         var open = store.online().stream()
                 .filter(directory -> !directory.isCordoned())
                 .toList();
+        var prompt = open.stream()
+                .filter(directory -> !directory.diskState().hasHung())
+                .toList();
         // If all are cordoned, they are used in their configured order, as in Kafka: the controller assigned the
         // partition to this broker anyway, or before it knew that the directories are cordoned.
         return open.isEmpty()
                 ? createInOneOf(store.online(), AS_LISTED, partition, logConfig)
-                : createInOneOf(open, BY_USE, partition, logConfig);
+                : createInOneOf(prompt.isEmpty() ? open : prompt, BY_USE, partition, logConfig);
     }
 
     private PartitionLog createInOneOf(

@@ -43,6 +43,7 @@ public final class ClockComparison implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile long answeredMs;
     private volatile boolean hasWarned;
+    private volatile boolean wasStuck;
 
     public ClockComparison(
             int nodeId,
@@ -79,11 +80,17 @@ public final class ClockComparison implements AutoCloseable {
                 .filter(id -> id != nodeId)
                 .toList();
         long silentMs = clock.steadyMs() - answeredMs;
-        if (voters.isEmpty() && (others.isEmpty() || silentMs > PATIENCE_MS)) {
+        if (voters.isEmpty()
+                && (silentMs > PATIENCE_MS || (running.isEmpty() && (others.isEmpty() || !othersHaveReplicas())))) {
             clock.useMachine();
         } else {
             clock.awaitOthers();
         }
+        boolean isStuck = silentMs > REPEAT_MS && clock.expiryLimitMs() == 0;
+        if (isStuck && !wasStuck) {
+            LOG.warn("No other node has confirmed this machine's clock since the start, so nothing expires yet");
+        }
+        wasStuck = isStuck;
         if (others.isEmpty() && voters.isEmpty()) {
             answeredMs = clock.steadyMs();
         }
@@ -92,27 +99,49 @@ public final class ClockComparison implements AutoCloseable {
                 : ask(running, voters);
     }
 
+    /** The registration of a broker that somebody has tried once does not make a cluster. */
+    private boolean othersHaveReplicas() {
+        return image.get().topics().all().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.replicas().stream().anyMatch(replica -> replica != nodeId));
+    }
+
     private CompletableFuture<Void> ask(List<Integer> running, List<Integer> voters) {
         // A node of release 0.6.0 understands only the second, which costs it least.
         var request = new NodeReportRequest().onlyClock(true).onlyVoters(true);
         var round = new Round();
         var answers = new ArrayList<CompletableFuture<Void>>();
-        running.forEach(id -> answers.add(round.await(id, brokers.send(id, Lane.CLOCKS, request, ANSWER_MS))));
+        for (int id : running) {
+            CompletionStage<NodeReportResponse> answer = brokers.send(id, Lane.CLOCKS, request, ANSWER_MS);
+            // Release 0.6.0 offers the API to other nodes only as a controller.
+            answers.add(round.await(
+                    id,
+                    voters.contains(id)
+                            ? answer.exceptionallyCompose(failure -> controllers.askVoter(id, request))
+                            : answer));
+        }
         voters.stream()
                 .filter(id -> !running.contains(id))
                 .forEach(id -> answers.add(round.await(id, controllers.askVoter(id, request))));
+        if (!answers.isEmpty()) {
+            timer.schedule(ANSWER_MS, round::end);
+        }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenRun(round::tell);
+                .thenRun(round::end);
     }
 
-    /** Each answer counts as soon as it arrives, because a node that is away answers late or never. */
+    /** It ends with the last answer, or when its time is up, because a node that is away answers late or never. */
     private final class Round {
         private final long beganMs = clock.steadyMs();
         private final List<Reading> readings = new ArrayList<>();
+        private boolean hasEnded;
 
         CompletableFuture<Void> await(int id, CompletionStage<NodeReportResponse> answer) {
             return answer.thenAccept(report -> add(id, report))
-                    .exceptionally(failure -> null)
+                    .exceptionally(failure -> {
+                        LOG.debug("Node {} does not tell its time", id, failure);
+                        return null;
+                    })
                     .toCompletableFuture();
         }
 
@@ -123,7 +152,7 @@ public final class ClockComparison implements AutoCloseable {
             }
             long steadyMs = clock.steadyMs();
             // If this process has paused, the time in the answer is old.
-            if (steadyMs - beganMs > ANSWER_MS || report.errorCode() != ErrorCode.NONE.code()) {
+            if (hasEnded || steadyMs - beganMs > ANSWER_MS || report.errorCode() != ErrorCode.NONE.code()) {
                 return;
             }
             // A node that does not tell, such as one of an older release, contradicts nothing.
@@ -134,11 +163,19 @@ public final class ClockComparison implements AutoCloseable {
                             ? OptionalLong.empty()
                             : OptionalLong.of(report.agreedClockMs() - steadyMs)));
             answeredMs = steadyMs;
-            clock.compare(readings);
+            clock.bound(readings);
         }
 
-        synchronized void tell() {
-            if (readings.isEmpty() || hasWarned != clock.isConfirmed()) {
+        synchronized void end() {
+            if (!hasEnded && !readings.isEmpty()) {
+                clock.compare(readings);
+                tell();
+            }
+            hasEnded = true;
+        }
+
+        private void tell() {
+            if (hasWarned != clock.isConfirmed()) {
                 return;
             }
             hasWarned = !hasWarned;

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 import io.netty.util.NetUtil;
@@ -109,7 +110,7 @@ public final class PeerAddressLookup {
         }
         try {
             threads.execute(() -> {
-                var result = lookUp(host, mayRemember);
+                var result = lookUp(host, mayRemember, found::isDone);
                 underWay.remove(host, found);
                 found.complete(result);
             });
@@ -121,7 +122,7 @@ public final class PeerAddressLookup {
         return found;
     }
 
-    private FoundAddresses lookUp(String host, boolean mayRemember) {
+    private FoundAddresses lookUp(String host, boolean mayRemember, BooleanSupplier isLate) {
         try {
             var addresses = List.of(lookup.addressesOf(host));
             if (mayRemember) {
@@ -129,7 +130,9 @@ public final class PeerAddressLookup {
             }
             return new FoundAddresses(addresses, false);
         } catch (UnknownHostException | RuntimeException e) {
-            if (DENIED.matcher(String.valueOf(e.getMessage())).find()) {
+            // If another source follows the name server in nsswitch.conf, a time-out looks like a denial.
+            if (!isLate.getAsBoolean()
+                    && DENIED.matcher(String.valueOf(e.getMessage())).find()) {
                 known.remove(host);
             }
             return mayRemember ? remembered(host) : FoundAddresses.NONE;

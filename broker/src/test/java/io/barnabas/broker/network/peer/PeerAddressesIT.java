@@ -7,6 +7,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.connection.HostPort;
@@ -199,6 +201,27 @@ class PeerAddressesIT {
 
         var why = failure(onAnotherLane()).getMessage();
         assertTrue(why.endsWith("the host name cannot be resolved"), why);
+    }
+
+    /** With "hosts: dns myhostname", the system reports a silent name server like that. */
+    @Test
+    void aDenialAfterALongWaitIsNotBelieved() {
+        var lookups = new ArrayDeque<Runnable>();
+        var lookup = new PeerAddressLookup(lookups::add).using(this::lookUp);
+        name(1, OURS);
+        var first = lookup.addressesOf("node1", true).toCompletableFuture();
+        lookups.remove().run();
+        names.clear();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            var found = lookup.addressesOf("node1", true).toCompletableFuture();
+            assertEquals(
+                    first.join().all(),
+                    found.completeOnTimeout(PeerAddressLookup.FoundAddresses.NONE, LONG_MS, TimeUnit.MILLISECONDS)
+                            .join()
+                            .all());
+            lookups.remove().run();
+        }
     }
 
     /** The node may run at a new address, and would be fenced. */

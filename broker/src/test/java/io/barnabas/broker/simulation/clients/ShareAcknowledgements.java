@@ -97,7 +97,8 @@ final class ShareAcknowledgements {
         if (error == ErrorCode.NONE) {
             finishing.forEach(hold -> hold.finished(exchange));
             renewing.forEach(hold -> hold.renewed(exchange));
-        } else if (error == ErrorCode.INVALID_RECORD_STATE) {
+        } else if (error == ErrorCode.INVALID_RECORD_STATE || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            // The second comes from a broker that no longer has the share-partition.
             finishing.forEach(Hold::refused);
         }
     }

@@ -78,7 +78,10 @@ record BackupFindings(HealthCheck.HealthFacts facts, long nowMs) {
                 health.isBackupIncomplete() ? "The newest backup is incomplete." : age,
                 List.of(),
                 health.isBackupIncomplete() ? List.of(age, schedule) : List.of(schedule),
-                List.of(new Remedy("Make a backup. If it cannot be complete, the command says why.", command))));
+                List.of(new Remedy(
+                        (isMisdated ? "Correct the wrong clock, and then make a backup." : "Make a backup.")
+                                + " If it cannot be complete, the command says why.",
+                        command))));
     }
 
     private static Finding leftOut(NodeHealth health) {

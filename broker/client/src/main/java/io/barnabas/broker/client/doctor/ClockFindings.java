@@ -42,7 +42,7 @@ record ClockFindings(SortedMap<Integer, Long> aheadMs) {
         var evidence = new ArrayList<String>();
         evidence.add(
                 agreeing.isEmpty()
-                        ? "No node agrees with the doctor's machine, so its clock may be the wrong one."
+                        ? "No node agrees with the doctor's machine, so either clock may be the wrong one."
                         : "The doctor's machine agrees with " + Phrases.nodes(agreeing) + ".");
         evidence.add(
                 aheadMs.get(nodes.get(0)) < 0

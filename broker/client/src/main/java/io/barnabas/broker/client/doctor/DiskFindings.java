@@ -35,7 +35,7 @@ record DiskFindings(ClusterSnapshot cluster, HealthCheck.HealthFacts facts) {
                                 ? "It answers again, but has not been prompt for long enough."
                                 : "A write or an fsync has been waiting for " + Durations.inWords(directory.waitedMs())
                                         + ".",
-                        "Partitions continue on other brokers if these have replicas in sync."),
+                        "Partitions continue on other brokers if these have replicas in sync. The others take no writes until the disk works."),
                 List.of(Remedy.byHand(
                         "Check the disk or the volume, and the kernel's log. The node returns by itself when"
                                 + " the disk works.")));

@@ -208,7 +208,9 @@ final class BatchSender {
         } else if (settings.idempotent() && producer == null) {
             why = "The cluster gave out no producer id, for which a controller must be active.";
         } else {
-            why = queue.lastError() == null ? "The leader did not answer." : queue.lastError();
+            why = queue.lastError() == null
+                    ? "The leader did not answer. \"barnabas doctor\" shows the cause."
+                    : queue.lastError();
         }
         return new ApiException(
                 ErrorCode.REQUEST_TIMED_OUT,

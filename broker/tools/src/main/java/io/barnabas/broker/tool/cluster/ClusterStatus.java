@@ -68,10 +68,14 @@ public record ClusterStatus(
         if (node.isEmpty()
                 && last.get().controllerId() >= 0
                 && last.get().nodes().stream().allMatch(ClusterState.Node::works)) {
-            MoveJobNotice.sentence(call.client()).ifPresent(report::note);
-            StrayReplica.notice(call.client()).ifPresent(report::note);
-            storeProblems(call.client()).forEach(report::note);
-            findings = urgentFindings(call.client());
+            var urgent = urgentFindings(call.client());
+            // These questions would wait for a disk that hangs.
+            if (!urgent.hasHungDisk()) {
+                MoveJobNotice.sentence(call.client()).ifPresent(report::note);
+                StrayReplica.notice(call.client()).ifPresent(report::note);
+                storeProblems(call.client()).forEach(report::note);
+            }
+            findings = urgent.sentences();
             findings.forEach(report::note);
         }
         if (node.isEmpty() && !report.isJson() && (code != 0 || !findings.isEmpty())) {
@@ -102,18 +106,24 @@ public record ClusterStatus(
         }
     }
 
+    private record UrgentFindings(List<String> sentences, boolean hasHungDisk) {}
+
     /** The critical findings, and those of a mirror. Like the store's problems, they do not change the exit code. */
-    private static List<String> urgentFindings(Client client) {
+    private static UrgentFindings urgentFindings(Client client) {
         try {
-            return new Doctor(client)
+            var findings = new Doctor(client)
                     .examineWithoutGroups().findings().stream()
                             .filter(finding -> finding.severity() == Severity.CRITICAL
                                     || MirrorFindings.KINDS.contains(finding.kind()))
                             .filter(finding -> !ALREADY_SHOWN.contains(finding.kind()))
-                            .map(finding -> Table.visible(finding.summary()))
                             .toList();
+            return new UrgentFindings(
+                    findings.stream()
+                            .map(finding -> Table.visible(finding.summary()))
+                            .toList(),
+                    findings.stream().anyMatch(finding -> finding.kind() == FindingKind.DISK_HUNG));
         } catch (ApiException e) {
-            return List.of("The doctor's checks did not run. " + e.getMessage());
+            return new UrgentFindings(List.of("The doctor's checks did not run. " + e.getMessage()), false);
         }
     }
 
