@@ -15,6 +15,8 @@ public enum MigrationRisk {
     LATE_COMMITS,
     /** The write block refuses the writes of applications that still run. */
     REFUSED_WRITES,
+    /** Somebody has removed the write block of a moved topic at the source. */
+    MISSING_WRITE_BLOCK,
     /** A group will get records again that it has processed. */
     REPEATED_RECORDS,
     /** Late records of a compacted topic may replace newer values of their keys. */

@@ -1,6 +1,7 @@
 package io.barnabas.broker.tool.command;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -311,6 +312,28 @@ class MirrorForcedCutOverIT {
                 target.read("connect-offsets").lines().limit(4).toList());
         assertEquals(5, target.read("connect-offsets").lines().count());
         assertEquals("safe\nahead\nfirst\n", target.read("kept-offsets"));
+    }
+
+    @Test
+    void noRewindUndoesTheResetOfAConnector() throws Exception {
+        source.done("topic create connect-offsets --partitions 1 --config cleanup.policy=compact");
+        try (var producer = producer(Map.of())) {
+            producer.send(new ProducerRecord<>("connect-offsets", OLD_CONNECTOR, "end"))
+                    .get();
+            source.commit("witness", "in", new OffsetAndMetadata(1));
+            target.done(pair.start("--yes"));
+            syncUntilAt("witness", 1);
+            for (var position : Arrays.asList(null, "end")) {
+                producer.send(new ProducerRecord<>("connect-offsets", OLD_CONNECTOR, position))
+                        .get();
+            }
+            awaitCopy("connect-offsets", 3);
+        }
+
+        assertSays(
+                target.done("mirror cut-over --force --yes"),
+                "no earlier ones are left: old.",
+                "Debezium for PostgreSQL");
     }
 
     @Test

@@ -81,8 +81,71 @@ class MirrorStandbyIT {
             assertEquals(lastSyncMs, client.mirror().describe().lastSyncMs());
             assertTrue(forced.contains("\"barnabas mirror cut-over --fence acl\" can block them"), forced);
             assertTrue(fenced.err().contains("older than the last sync before the move"), fenced::toString);
-            assertTrue(fenced.out().contains("let it catch up here"), fenced::toString);
+            assertTrue(fenced.out().contains("It keeps its offsets here"), fenced::toString);
             assertFalse(fenced.out().contains("the applications"), fenced::toString);
+        }
+    }
+
+    @Test
+    void noGroupIsSetForwardAfterAFailover() throws Exception {
+        try (var pair = new MirrorPair(folder, Map.of(), Map.of())) {
+            var target = pair.target;
+            pair.source.done("topic create invoices --partitions 1");
+            pair.mirror("orders", 2);
+            target.done(pair.start("--yes --topics orders,invoices"));
+            pair.source.commit("billing", "orders", new OffsetAndMetadata(0));
+            target.done("mirror sync");
+            target.done(FORCE);
+            pair.source.write("invoices", 2);
+            pair.source.commit("billing", "orders", new OffsetAndMetadata(2));
+
+            var said = target.done("mirror fetch-late --topics orders --yes");
+
+            assertEquals(0, target.committed("billing", "orders").offset(), said);
+            target.refuses("mirror finish --yes", "invoices-0 has got 2 records at the source that the failover lacks");
+            target.done("mirror finish --accept late-records:topic:invoices --yes");
+        }
+    }
+
+    @Test
+    void norIfOnlyItsOutputWasMovedByForce() throws Exception {
+        try (var pair = new MirrorPair(folder, Map.of(), Map.of())) {
+            var target = pair.target;
+            pair.source.done("topic create invoices --partitions 1");
+            pair.mirror("orders", 2);
+            target.done(pair.start("--yes --topics orders,invoices"));
+            pair.source.commit("billing", "orders", new OffsetAndMetadata(0));
+            target.done(FORCE + " --topics invoices");
+            target.done("mirror cut-over --writers-stopped --quiet-time 1 --topics orders --yes");
+            pair.source.write("invoices", 2);
+            pair.source.commit("billing", "orders", new OffsetAndMetadata(2));
+
+            target.refuses("mirror fetch-late --topics orders --yes", "repeated-records");
+            target.done("mirror fetch-late --topics orders --accept repeated-records --yes");
+
+            assertEquals(0, target.committed("billing", "orders").offset());
+        }
+    }
+
+    @Test
+    void aWriteBlockThatSomebodyHasRemovedIsReported() throws Exception {
+        try (var pair = new MirrorPair(folder, OnMirrorPair.WITH_ACLS, OnMirrorPair.WITH_ACLS)) {
+            var target = pair.target;
+            pair.mirror("orders", 1);
+            target.done(FENCE + " --yes");
+            pair.source.done("acl remove * write topic:orders --deny");
+
+            var gone = "The write block of orders is gone";
+            assertEquals(2, target.shows("mirror status", gone).code());
+            assertEquals(2, target.shows("mirror verify", gone).code());
+            assertTrue(target.run("mirror fetch-late --yes").err().contains(gone));
+            target.refuses("mirror finish --yes", gone);
+            assertFalse(target.run("mirror finish --accept missing-write-block")
+                    .toString()
+                    .contains("as a guard"));
+
+            target.done(FENCE + " --topics orders --yes");
+            assertTrue(target.done("mirror finish --yes").contains("has forgotten"));
         }
     }
 

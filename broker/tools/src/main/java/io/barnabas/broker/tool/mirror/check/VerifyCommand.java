@@ -60,7 +60,7 @@ public final class VerifyCommand {
                 .forEach(topic ->
                         others.add(CopyDifference.of(topic.name(), "Its copy has stopped. " + topic.reason())));
         for (var late : audit.lateRecords(audit.movedWithOriginal(originals))) {
-            if (!migration.accepts(late.finding())) {
+            if (!migration.accepts(late.finding(state))) {
                 others.add(CopyDifference.at(
                         late.place(),
                         late.from(),
@@ -74,6 +74,7 @@ public final class VerifyCommand {
 
         var risks = new ArrayList<>(audit.missedRecords());
         risks.addAll(audit.lateChanges(originals));
+        risks.addAll(audit.missingWriteBlocks(originals));
         risks.addAll(groups.findings());
         risks.addAll(audit.droppedTopics(originals));
         risks.addAll(choice.unmatched(Stream.concat(names(topics, topic -> true).stream(), missing.stream())

@@ -47,15 +47,21 @@ public final class MigrationAudit {
             return place.topic().equals(SchemaTopic.NAME);
         }
 
-        public MigrationFinding finding() {
+        public MigrationFinding finding(MirrorState state) {
+            boolean isForced = state.topic(place.topic()).forced();
             var remedy = isOfSchemas()
                     ? SchemaMigration.LATE_REMEDY
-                    : "They are not here. Stop the producer that still writes there, and run \"barnabas mirror fetch-late\".";
+                    : isForced
+                            ? "If they are input, fetch them with \"barnabas mirror fetch-late --topics\". If applications write them again here, give them up."
+                            : "They are not here. Stop the producer that still writes there, and run \"barnabas mirror fetch-late\".";
             return MigrationFinding.of(
                             MigrationRisk.LATE_RECORDS,
                             place + " " + to,
                             place + " has got " + SyncPhrases.count(to - from, "record")
-                                    + " at the source after it moved. " + remedy)
+                                    + (isForced
+                                            ? " at the source that the failover lacks. "
+                                            : " at the source after it moved. ")
+                                    + remedy)
                     .about(AffectedName.topic(place.topic()));
         }
     }
@@ -121,7 +127,7 @@ public final class MigrationAudit {
         }
     }
 
-    /** Late writes, late commits and topics without a copy, or that the source cannot be asked for them. */
+    /** Late writes, late commits, missing write blocks and topics without a copy, or that the source cannot be asked for them. */
     public List<MigrationFinding> atSource() {
         return atSource(originals -> List.of());
     }
@@ -130,6 +136,7 @@ public final class MigrationAudit {
         try {
             var originals = originals();
             var findings = new ArrayList<>(lateChanges(originals));
+            findings.addAll(missingWriteBlocks(originals));
             findings.addAll(droppedTopics(originals));
             findings.addAll(more.apply(originals));
             for (var name : originals.withoutCopy(state, choice)) {
@@ -169,7 +176,7 @@ public final class MigrationAudit {
                                 new TopicPartition(topic.name(), led.index()),
                                 led.sourceEnd() - led.lateRecords(),
                                 led.sourceEnd())))
-                .map(LateRange::finding)
+                .map(range -> range.finding(state))
                 .toList();
     }
 
@@ -192,13 +199,18 @@ public final class MigrationAudit {
         }
         findings.addAll(lateInDeletedTopics(originals));
         var intact = movedWithOriginal(originals);
-        lateRecords(intact).forEach(late -> findings.add(late.finding()));
+        lateRecords(intact).forEach(late -> findings.add(late.finding(state)));
         if (!intact.isEmpty()) {
             findings.addAll(new LateCommits(migration).find(intact));
             findings.addAll(new ForgottenConsumers(migration).atSource(names(intact)));
         }
         findings.addAll(new ForgottenConsumers(migration).here(names(in(MirrorTopicState.RETURNED))));
         return findings;
+    }
+
+    /** Throws ApiException if the source cannot be asked. */
+    public List<MigrationFinding> missingWriteBlocks(SourceTopicListing originals) {
+        return WriteBlockCheck.missing(migration, movedWithOriginal(originals));
     }
 
     private List<MigrationFinding> lateInDeletedTopics(SourceTopicListing originals) {

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
@@ -49,9 +50,9 @@ public final class MirrorFinishCommand {
                     + ". Without the mirror, they would take the writes of forgotten producers here. Remove them with"
                     + " \"barnabas topic delete\", or begin again with \"barnabas mirror recopy\".");
         }
-        var warnings = warnings(state);
-        var verdict =
-                new FindingsVerdict(migration, new MigrationAudit(migration, state, TopicChoice.ALL).beforeFinish());
+        var findings = new MigrationAudit(migration, state, TopicChoice.ALL).beforeFinish();
+        var warnings = warnings(state, findings);
+        var verdict = new FindingsVerdict(migration, findings);
         verdict.requireClear();
         warnings.addAll(verdict.accepted());
         warnings.forEach(migration.output()::warn);
@@ -69,11 +70,11 @@ public final class MirrorFinishCommand {
                         : "This would forget " + what + " Add --yes to do it.");
     }
 
-    private static List<String> warnings(MirrorState state) {
+    private static List<String> warnings(MirrorState state, List<MigrationFinding> findings) {
         List<String> warnings = new ArrayList<>();
         warn(
                 warnings,
-                names(state, MirrorFinishCommand::isFenced),
+                names(state, topic -> isFenced(topic) && !WriteBlockCheck.isMissing(topic, findings)),
                 "The ACLs that keep producers from these topics stay at the source, as a guard");
         warn(
                 warnings,

@@ -59,7 +59,8 @@ public final class LateCommits {
     }
 
     /**
-     * Sets groups forward, at most to where the copy ended, because late records get new offsets.
+     * Sets groups forward, at most to where the copy ended, because late records get new offsets. After a failover,
+     * it only notes their commits.
      *
      * @return what it cannot mend. {@link #find} goes on reporting that, so it is never lost with a killed command
      */

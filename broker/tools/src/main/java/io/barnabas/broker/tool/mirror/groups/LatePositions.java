@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.mirror.groups;
 
+import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /** Compares one group in one scope: where it stands in both clusters, and where it stood at the cut-over. */
 record LatePositions(
@@ -24,7 +26,9 @@ record LatePositions(
 
     boolean isLate() {
         if (!scope.isNoted()) {
-            return !missing().isEmpty() || (!isShare && beyondTheCopy().isPresent());
+            return !missing().isEmpty()
+                    || withheld().isPresent()
+                    || (!isShare && beyondTheCopy().isPresent());
         }
         return !stoodAt(there);
     }
@@ -39,8 +43,26 @@ record LatePositions(
         return notes.stoodAt(group, scope, filled);
     }
 
-    /** What would bring the group forward here. */
+    /** What would bring the group forward here. Nothing after a failover, which may lack the output for that input. */
     SortedMap<TopicPartition, CommittedPosition> missing() {
+        return followsFailover() ? Collections.emptySortedMap() : ahead();
+    }
+
+    /** Nobody knows to which topics a group writes. */
+    private boolean followsFailover() {
+        return state.topics().stream().anyMatch(MirrorTopic::forced);
+    }
+
+    /** A forced cut-over has announced that the readers of its topics repeat records. A planned one has not. */
+    private Optional<TopicPartition> withheld() {
+        return followsFailover()
+                ? ahead().keySet().stream()
+                        .filter(place -> !state.topic(place.topic()).forced())
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private SortedMap<TopicPartition, CommittedPosition> ahead() {
         var missing = new TreeMap<TopicPartition, CommittedPosition>();
         there.forEach((place, position) -> {
             var wanted = withinTheCopy(place, position);
@@ -76,11 +98,11 @@ record LatePositions(
 
     /** The late commit itself, which a fetch mends. */
     MigrationFinding fetchable() {
-        var missing = missing();
-        var place = missing.isEmpty() ? there.firstKey() : missing.firstKey();
-        var remedy = state.topic(place.topic()).forced()
-                ? "Stop its consumers there, and let it catch up here. Otherwise \"barnabas mirror fetch-late\" moves it"
-                        + " past input whose output may be missing. Then run that command."
+        var ahead = ahead();
+        var place = ahead.isEmpty() ? there.firstKey() : ahead.firstKey();
+        var remedy = followsFailover()
+                ? "It keeps its offsets here, because its output may be missing. Stop its consumers there."
+                        + " \"barnabas mirror fetch-late\" then ends this report."
                 : "Stop its consumers, and run \"barnabas mirror fetch-late\" before you start them here.";
         return finding(MigrationRisk.LATE_COMMITS, place, remedy);
     }
@@ -88,21 +110,24 @@ record LatePositions(
     /** What no fetch can mend. It stays the same finding until the group commits at the source again. */
     Optional<MigrationFinding> damage() {
         var behind = first(place -> there.get(place).offset() < offsetHere(place));
-        if (scope.isNoted() && behind.isPresent() && missing().isEmpty() && notes.stoodAt(group, scope, here)) {
+        if (scope.isNoted() && behind.isPresent() && ahead().isEmpty() && notes.stoodAt(group, scope, here)) {
             return behind.map(place -> finding(
                     MigrationRisk.REPEATED_RECORDS,
                     place,
                     "It was set back there, and no command rewinds it here. \"barnabas group reset\" does."));
         }
+        var kept = repeats(
+                withheld(), "Its output may be in a topic that was moved by force, so it reads these records again.");
         if (isShare) {
-            return Optional.empty();
+            return kept;
         }
         return repeats(
                         first(place -> notes.hasDiverged(place.topic())),
                         "The copy had stopped, so that offset may mean another record. It may repeat records here.")
                 .or(this::readInBoth)
                 .or(() -> repeats(
-                        beyondTheCopy(), "It has read late records there, and gets them again when they are fetched."));
+                        beyondTheCopy(), "It has read late records there, and gets them again when they are fetched."))
+                .or(() -> kept);
     }
 
     Optional<MigrationFinding> readInBoth() {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
@@ -37,6 +38,11 @@ import io.barnabas.protocol.wire.RecordBytes;
 final class ConnectorRewind {
     private static final Pattern CONNECTOR = Pattern.compile("\\[\"([^\"]*)\"");
     private static final int BATCH_BYTES = 64 << 10;
+    private static final List<String> LIMITS = List.of(
+            "A connector sends records again only from a source that can be read again. Debezium for PostgreSQL and connectors for message queues"
+                    + " let their source discard what they have sent, and may fail at an earlier position. Have Debezium"
+                    + " take a new snapshot, or get the records with \"barnabas mirror fetch-late\" if the old cluster returns.",
+            "If you have changed the offsets of a connector just before the failover, change them again.");
 
     private final MirrorClusters migration;
     private final Set<String> kept;
@@ -90,6 +96,7 @@ final class ConnectorRewind {
                     + SyncPhrases.some(connectors) + ". The cut-over sets them back, so they write records again. Where"
                     + " no earlier position is left, they begin as new ones do. To prevent that, add --keep-offsets "
                     + topic.name() + ".");
+            LIMITS.stream().filter(limit -> !sentences.contains(limit)).forEach(sentences::add);
         }
     }
 
@@ -121,6 +128,12 @@ final class ConnectorRewind {
             return;
         }
         var earlier = lastValues(topics, place, 0, safeEnd, doubted::containsKey);
+        // A connector that was reset has begun anew, so its earlier position may be ahead too.
+        read(topics, place, safeEnd, movedAt, doubted::containsKey, (key, value) -> {
+            if (value == null) {
+                earlier.remove(key);
+            }
+        });
         doubted.entrySet().removeIf(position -> position.getValue().equals(earlier.get(position.getKey())));
         // An earlier attempt, or the connector itself, has written these here.
         lastValues(topics, place, movedAt, topics.led(place).lastStable(), doubted::containsKey)
@@ -148,6 +161,17 @@ final class ConnectorRewind {
     private Map<ByteBuffer, ByteBuffer> lastValues(
             ChosenTopics topics, TopicPartition place, long from, long to, Predicate<ByteBuffer> isWanted) {
         Map<ByteBuffer, ByteBuffer> values = new LinkedHashMap<>();
+        read(topics, place, from, to, isWanted, values::put);
+        return values;
+    }
+
+    private void read(
+            ChosenTopics topics,
+            TopicPartition place,
+            long from,
+            long to,
+            Predicate<ByteBuffer> isWanted,
+            BiConsumer<ByteBuffer, ByteBuffer> visitor) {
         long start = Math.max(from, topics.led(place).logStart());
         new StoredBatchReader(migration.target())
                 .read(place, start, to, StoredBatchReader.Isolation.COMMITTED, batch -> {
@@ -157,12 +181,11 @@ final class ConnectorRewind {
                                     && records.offset() < to
                                     && records.hasKey()
                                     && isWanted.test(records.key())) {
-                                values.put(copy(records.key()), records.hasValue() ? copy(records.value()) : null);
+                                visitor.accept(copy(records.key()), records.hasValue() ? copy(records.value()) : null);
                             }
                         }
                     }
                 });
-        return values;
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {
@@ -186,6 +209,7 @@ final class ConnectorRewind {
         }
         if (!sentences.isEmpty()) {
             sentences.add("A connector that runs here already does not notice that, and may have skipped input.");
+            sentences.addAll(LIMITS);
         }
         if (!startedEarly.isEmpty()) {
             sentences.add("These connectors may have run here before they were set back: "

@@ -221,6 +221,11 @@ public final class FetchLateCommand {
             var audit = new MigrationAudit(migration, migration.stateWithNotes(), choice);
             return new FindingsVerdict(migration, audit.lateChanges(audit.originals()));
         });
+        waiting.get(() -> {
+                    var audit = new MigrationAudit(migration, migration.stateWithNotes(), choice);
+                    return new FindingsVerdict(migration, audit.missingWriteBlocks(audit.originals())).open();
+                })
+                .forEach(migration.output()::warn);
         var lines = new ArrayList<String>();
         lines.add("Fetched " + CutOverPhrases.count(records, "late record") + "."
                 + (records > 0 ? " " + NEW_OFFSETS : ""));
