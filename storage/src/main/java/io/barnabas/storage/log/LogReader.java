@@ -189,10 +189,11 @@ final class LogReader {
         }
         var exact = startingAt(segment, offset, view.sizeBytes(index));
         var place = exact != null ? exact : segment.find(offset, view.sizeBytes(index));
-        if (exact == null && place != null) {
-            ensureInOrder(view, index, place, offset);
-        }
-        return place;
+        boolean isInGap = place == null
+                ? segment.baseOffset() <= offset && offset < view.endOffset(index) && view.sizeBytes(index) > 0
+                : exact == null && followsGap(view, index, place, offset) && place.position() > 0;
+        // If damage has lowered the last offset of the batch before, only its checksum tells that from a gap.
+        return isInGap ? behindDamage(view.extentAt(segment.baseOffset()), offset) : place;
     }
 
     /** The headers from the last index entry on may lead through bad bytes, which stay until the repair has a source. */
@@ -216,8 +217,8 @@ final class LogReader {
         }
     }
 
-    /** A base offset that damage has raised looks like a gap, and would make a reader skip records. */
-    private static void ensureInOrder(LogView view, int index, BatchTail.Place place, long offset) throws IOException {
+    /** Throws if damage has raised the base offset, which looks like a gap, and would make a reader skip records. */
+    private static boolean followsGap(LogView view, int index, BatchTail.Place place, long offset) throws IOException {
         var segment = view.segment(index);
         try (var headers = new BatchHeaders(segment.log(), place.position(), view.sizeBytes(index))) {
             if (headers.next() && headers.baseOffset() > offset) {
@@ -226,7 +227,9 @@ final class LogReader {
                     throw new CorruptRecordsException(
                             "The offsets are out of order at position " + place.position() + " of " + segment);
                 }
+                return true;
             }
+            return false;
         }
     }
 

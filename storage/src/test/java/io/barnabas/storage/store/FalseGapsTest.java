@@ -1,0 +1,34 @@
+package io.barnabas.storage.store;
+
+import java.io.IOException;
+
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatchBuilder;
+import io.barnabas.storage.dir.RunEnding;
+import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.ReadIsolation;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+/** A batch whose last offset was lowered by damage must not look like a gap, over which a consumer would pass. */
+class FalseGapsTest extends InjuredLogFixture {
+    private static final int LAST_OFFSET_DELTA = 26;
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReadWithinADamagedBatchFails(int laterBatchesOfItsSegment) throws IOException {
+        var two = new RecordBatchBuilder().append(NOW, null, new byte[8]).append(NOW, null, new byte[8]);
+        StoredLogs.append(log, two.build(), 0, AppendOrigin.CLIENT, NOW);
+        append(laterBatchesOfItsSegment);
+        log.skipTo(log.view().logEndOffset(), NOW);
+        append(1);
+        end(RunEnding.CLEAN_STOP);
+        open();
+
+        flip(file(0), LAST_OFFSET_DELTA, 1);
+
+        assertThrows(CorruptRecordsException.class, () -> log.read(1, 1_000, ReadIsolation.LOG_END, true));
+    }
+}
