@@ -43,6 +43,7 @@ final class ReplicaRepair {
     private final Map<RangeSource, String> absent = new HashMap<>();
     private String obstacle = "";
     private boolean hasMended;
+    private boolean hasDeclined;
 
     /**
      * How an attempt has ended.
@@ -139,7 +140,9 @@ final class ReplicaRepair {
     private CompletionStage<Void> giveUpLostStart() {
         var tier = partition.tier();
         // With uploads, the log begins in the store, and the first local segments leave a hole.
-        if (lost.isEmpty() || (tier != null && tier.pointer().exists())) {
+        // Batches that were declined may be taken later. A leader with a raised start would make the others delete
+        // them.
+        if (lost.isEmpty() || hasDeclined || (tier != null && tier.pointer().exists())) {
             return done();
         }
         return dropStart(LogDamage.NONE.with(lost)::includes)
@@ -244,6 +247,7 @@ final class ReplicaRepair {
     private CompletionStage<Void> take(SegmentRepair.Result result) {
         context.copiedBytes().add(result.copiedBytes());
         lost.addAll(result.lost());
+        hasDeclined |= result.hasDeclined();
         obstacle = obstacle.isEmpty() ? result.obstacle() : obstacle;
         if (!result.mended().isEmpty()) {
             hasMended = true;

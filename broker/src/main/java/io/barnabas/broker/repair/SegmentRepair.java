@@ -48,6 +48,7 @@ final class SegmentRepair {
     private final List<DamagedRange> givenUp = new ArrayList<>();
     private long copiedBytes;
     private long deletedBelow;
+    private boolean hasDeclined;
 
     /**
      * What an attempt has done.
@@ -56,6 +57,7 @@ final class SegmentRepair {
      * @param lost the ranges that no source has
      * @param obstacle why others stay; empty if none does
      * @param deletedBelow the other replicas have deleted the missing records up to here, with which this log begins
+     * @param hasDeclined whether a source has batches that were not taken, such as those above its high watermark
      */
     record Result(
             List<DamagedRange> mended,
@@ -64,7 +66,8 @@ final class SegmentRepair {
             String obstacle,
             long copiedBytes,
             Optional<Path> stray,
-            long deletedBelow) {}
+            long deletedBelow,
+            boolean hasDeclined) {}
 
     SegmentRepair(
             Partition partition,
@@ -174,6 +177,7 @@ final class SegmentRepair {
 
         private void note(RangePiece piece, long startOfSource) {
             long first = piece.batches().hasRemaining() ? piece.batches().getLong(0) : piece.endOffset();
+            hasDeclined |= piece.batches().hasRemaining() && first <= hole.fromOffset();
             if (first > hole.fromOffset()) {
                 nextKnown = Math.min(nextKnown, first);
                 isGap |= piece.fromOffset() == hole.fromOffset();
@@ -261,7 +265,8 @@ final class SegmentRepair {
                 obstacle,
                 copiedBytes,
                 isInstalled ? rewrite.stray() : Optional.empty(),
-                deletedBelow));
+                deletedBelow,
+                hasDeclined));
     }
 
     private long nowMs() {

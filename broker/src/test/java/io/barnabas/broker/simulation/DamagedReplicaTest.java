@@ -1,5 +1,6 @@
 package io.barnabas.broker.simulation;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.partition.Replay;
+import io.barnabas.broker.simulation.clients.SingleRequest;
 import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.broker.simulation.machines.SimulatedNode;
 import io.barnabas.protocol.ErrorCode;
@@ -93,6 +95,30 @@ class DamagedReplicaTest {
         script.pass(3_000);
         assertAllHave(written);
         assertEquals(List.of("0..3 repaired", "3..6 repaired"), reports(1));
+    }
+
+    /** Without its epochs, a replica believes only what a source knows to be committed, and that may take a while. */
+    @Test
+    void firstSegmentsAreNotGivenUpWhileOthersOfferThem() throws IOException {
+        var raise = SingleRequest.configure(script.cluster(), TOPIC, "min.insync.replicas", "3");
+        raise.stepWithin(0);
+        script.await("the high watermark needs all three", raise::isDone);
+        List.of(1, 2, 3).forEach(script::stop);
+        deleteSegment(1, 0);
+        script.node(1).disk().cut(LOG.resolve("leader-epoch-checkpoint"), 0);
+        for (int nodeId = 1; nodeId <= 3; nodeId++) {
+            script.node(nodeId).disk().delete(LOG.resolveSibling("replication-offset-checkpoint"));
+        }
+        script.separate(2, 3);
+        List.of(2, 3).forEach(nodeId -> script.node(nodeId).start());
+        script.bringBack(1);
+        script.moveController(1);
+        script.pass(20_000);
+        assertEquals(0, script.replica(3).log().view().highWatermark());
+        script.network().heal();
+        script.awaitAllInSync();
+        script.pass(SCAN_MS);
+        assertAllHave(written);
     }
 
     @Test
