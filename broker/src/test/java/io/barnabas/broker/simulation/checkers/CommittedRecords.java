@@ -262,7 +262,13 @@ public final class CommittedRecords {
 
     private static long end(SimulatedNode node, TopicIdPartition id) {
         var replica = node.partition(id.topicPartition());
-        return replica != null && replica.id().equals(id) ? replica.log().view().logEndOffset() : 0;
+        // If the disk hangs from the start on, the log is loaded, but has no replica yet.
+        return Optional.ofNullable(replica)
+                .map(Partition::log)
+                .or(() -> node.log(id.topicPartition()))
+                .filter(log -> log.topicId().equals(id.topicId()))
+                .map(log -> log.view().logEndOffset())
+                .orElse(0L);
     }
 
     private static void checkOrder(int nodeId, Partition partition, LogView view) {

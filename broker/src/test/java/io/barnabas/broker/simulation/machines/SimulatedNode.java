@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.BrokerServer;
 import io.barnabas.broker.InProcessCompaction;
 import io.barnabas.broker.InProcessController;
+import io.barnabas.broker.InProcessLogs;
 import io.barnabas.broker.InProcessMetrics;
 import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.client.connection.HostPort;
@@ -53,6 +54,7 @@ import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.log.PartitionLog;
 
 /** A node from the start of its process to its end. Each is a broker; those with a vote are controllers, too. */
 public final class SimulatedNode {
@@ -324,6 +326,10 @@ public final class SimulatedNode {
     /** The replica of a partition on this node; null if there is none. */
     public Partition partition(TopicPartition partition) {
         return broker.partitions() == null ? null : broker.partitions().find(partition);
+    }
+
+    public Optional<PartitionLog> log(TopicPartition partition) {
+        return InProcessLogs.find(broker, partition);
     }
 
     /** Precondition: the node serves, and has a registry. */
