@@ -237,6 +237,7 @@
                 <include>io/barnabas/broker/InProcess*</include>
                 <include>io/barnabas/broker/security/acl/Moody*</include>
                 <include>io/barnabas/broker/network/SimulatedListener*</include>
+                <include>io/barnabas/broker/network/peer/SimulatedNameLookup*</include>
                 <include>io/barnabas/broker/network/ByteSink*</include>
               </includes>
             </configuration>

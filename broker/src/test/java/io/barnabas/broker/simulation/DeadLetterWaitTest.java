@@ -92,7 +92,8 @@ class DeadLetterWaitTest {
         run(new ShareLagAudit(cluster, shared));
 
         script.node(3).crash(Crash.KILL);
-        run(new IdempotentProducer(cluster, "producer", target, 90));
+        // The member rejects few records, by chance.
+        run(new IdempotentProducer(cluster, "producer", target, 300));
         script.pass(OUTAGE_MINUTES * 60_000L);
     }
 

@@ -42,6 +42,7 @@ class DamageAgreementTest {
     private static final int BATCHES_A_SEGMENT = 4;
     private static final int LENGTH_AT = 8;
     private static final int MAGIC_AT = 16;
+    private static final int LAST_OFFSET_DELTA_AT = 23;
     private static final int AFTER_THE_SEGMENT = 2 * BATCHES_A_SEGMENT * RECORDS_A_BATCH;
     private static final long STEP_MS = 5;
     private static final long LAST_MS = NOW + (BATCHES * RECORDS_A_BATCH - 1) * STEP_MS;
@@ -120,19 +121,22 @@ class DamageAgreementTest {
 
     /**
      * Whether a difference is expected. To find the second record of a batch, Kafka also reads the bytes behind the
-     * batch. It may then report an error, or read the batch as one of an old format with a single record. We return the
-     * batch for both records.
+     * batch. It may then report an error, skip the batch, or read it as one of an old format with a single record. We
+     * return the batch for both records.
      */
     private static boolean isKnown(int at, int offset, List<String> theirs, List<String> ours) {
         return isRefusedInsteadOfSkipped(at, offset, ours)
                 || offset % RECORDS_A_BATCH == 1
-                        && (at == MAGIC_AT || theirs.get(offset).equals(Errors.CORRUPT_MESSAGE.name()))
+                        && (at < LENGTH_AT
+                                || at == MAGIC_AT
+                                || theirs.get(offset).equals(Errors.CORRUPT_MESSAGE.name()))
                         && ours.get(offset).equals(theirs.get(offset - 1));
     }
 
     /** From the damaged batch to the end of its segment. */
     private static boolean isRefusedInsteadOfSkipped(int at, int offset, List<String> ours) {
-        return at < LENGTH_AT + Integer.BYTES
+        return (at < LENGTH_AT + Integer.BYTES
+                        || (LAST_OFFSET_DELTA_AT <= at && at < LAST_OFFSET_DELTA_AT + Integer.BYTES))
                 && offset / RECORDS_A_BATCH > BATCHES_A_SEGMENT
                 && offset < AFTER_THE_SEGMENT
                 && ours.get(offset).equals(ErrorCode.CORRUPT_MESSAGE.name());

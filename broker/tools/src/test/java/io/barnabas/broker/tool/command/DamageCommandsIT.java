@@ -99,7 +99,7 @@ class DamageCommandsIT extends OnExaminedBroker {
                         .code());
         var mistyped = doctor.examine("--accept", "repaired");
         assertEquals(1, mistyped.code());
-        assertTrue(mistyped.err().contains("must be one of no-controller, "), mistyped::toString);
+        assertTrue(mistyped.err().contains("must be one of disk-hung, no-controller, "), mistyped::toString);
     }
 
     @Test

@@ -79,9 +79,18 @@ final class DoctorTrial {
         awaitReport(report -> report.code() != 1 && find(report, kind).isEmpty());
     }
 
+    /** A doctor whose clock is ahead rightly reports that, but nothing else. */
     void awaitQuiet() {
-        var answer = awaitReport(report -> report.code() == 0);
-        assertTrue(answer.out().matches("No problems found in cluster .*\\)\\.\n"), answer::toString);
+        var answer = awaitReport(report -> report.code() == 0 || hasOnlyItsOwnClock(report));
+        assertTrue(
+                hasOnlyItsOwnClock(answer) || answer.out().matches("No problems found in cluster .*\\)\\.\n"),
+                answer::toString);
+    }
+
+    private boolean hasOnlyItsOwnClock(Running.Answer report) {
+        return !platform.equals(ClientPlatform.SYSTEM)
+                && find(report, FindingKind.CLOCK_WRONG).isPresent()
+                && report.out().contains("\n1 problem found");
     }
 
     /** Runs the first command of a finding, which must succeed. */

@@ -7,15 +7,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.AffectedName;
+import io.barnabas.broker.tool.mirror.LateRecordsNote;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /** One look for the groups whose positions at the source have changed since their topics moved. */
 final class LateCommitSearch {
@@ -40,6 +45,7 @@ final class LateCommitSearch {
                 .toList();
         ours = new GroupPositions(migration.target());
         ours.read(changed.stream().filter(ours::lists).toList(), theirs, names, PendingOffsets.TAKE_OLD);
+        boolean mayLackOutput = !changed.isEmpty() && lacksRecordsAfterFailover(source, state);
         for (var group : changed) {
             var here = notes.byScope(ours.of(group, names));
             notes.byScope(theirs.of(group, originals)).forEach((scope, there) -> {
@@ -48,6 +54,7 @@ final class LateCommitSearch {
                         notes,
                         group,
                         theirs.isShare(group),
+                        mayLackOutput,
                         scope,
                         there,
                         here.getOrDefault(scope, Collections.emptySortedMap()));
@@ -56,6 +63,24 @@ final class LateCommitSearch {
                 }
             });
         }
+    }
+
+    private static boolean lacksRecordsAfterFailover(Client source, MirrorState state) {
+        var forced = state.topics().stream()
+                .filter(MirrorTopic::forced)
+                .map(MirrorTopic::name)
+                .toList();
+        if (forced.isEmpty()) {
+            return false;
+        }
+        var present = source.metadata(forced).topics().stream()
+                .filter(topic -> topic.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
+                .map(topic -> topic.name())
+                .collect(Collectors.toSet());
+        return !present.isEmpty()
+                && source.partitions().bounds(present, LogBound.LOG_END).entrySet().stream()
+                        .anyMatch(end -> end.getValue()
+                                > LateRecordsNote.of(state, end.getKey()).fetchedUpTo());
     }
 
     /** The offsets on a successor with the same name mean other records. An old source has no ids. */

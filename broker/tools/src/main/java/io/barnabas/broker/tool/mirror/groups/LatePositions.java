@@ -1,6 +1,5 @@
 package io.barnabas.broker.tool.mirror.groups;
 
-import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,14 +11,18 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
-/** Compares one group in one scope: where it stands in both clusters, and where it stood at the cut-over. */
+/**
+ * Compares one group in one scope: where it stands in both clusters, and where it stood at the cut-over.
+ *
+ * @param mayLackOutput whether a topic that was moved by force lacks records. Nobody knows to which topics a group writes
+ */
 record LatePositions(
         MirrorState state,
         HandoverNotes notes,
         String group,
         boolean isShare,
+        boolean mayLackOutput,
         HandoverNotes.Scope scope,
         SortedMap<TopicPartition, CommittedPosition> there,
         SortedMap<TopicPartition, CommittedPosition> here) {
@@ -43,23 +46,22 @@ record LatePositions(
         return notes.stoodAt(group, scope, filled);
     }
 
-    /** What would bring the group forward here. Nothing after a failover, which may lack the output for that input. */
+    /** What would bring the group forward here. After a failover, the output for that input may be missing. */
     SortedMap<TopicPartition, CommittedPosition> missing() {
-        return followsFailover() ? Collections.emptySortedMap() : ahead();
+        var missing = ahead();
+        missing.keySet().removeIf(place -> mayLackOutput || isForced(place));
+        return missing;
     }
 
-    /** Nobody knows to which topics a group writes. */
-    private boolean followsFailover() {
-        return state.topics().stream().anyMatch(MirrorTopic::forced);
+    private boolean isForced(TopicPartition place) {
+        return state.topic(place.topic()).forced();
     }
 
     /** A forced cut-over has announced that the readers of its topics repeat records. A planned one has not. */
     private Optional<TopicPartition> withheld() {
-        return followsFailover()
-                ? ahead().keySet().stream()
-                        .filter(place -> !state.topic(place.topic()).forced())
-                        .findFirst()
-                : Optional.empty();
+        return ahead().keySet().stream()
+                .filter(place -> mayLackOutput && !isForced(place))
+                .findFirst();
     }
 
     private SortedMap<TopicPartition, CommittedPosition> ahead() {
@@ -100,7 +102,7 @@ record LatePositions(
     MigrationFinding fetchable() {
         var ahead = ahead();
         var place = ahead.isEmpty() ? there.firstKey() : ahead.firstKey();
-        var remedy = followsFailover()
+        var remedy = mayLackOutput || isForced(place)
                 ? "It keeps its offsets here, because its output may be missing. Stop its consumers there."
                         + " \"barnabas mirror fetch-late\" then ends this report."
                 : "Stop its consumers, and run \"barnabas mirror fetch-late\" before you start them here.";
