@@ -339,14 +339,17 @@ class DoctorGroupsIT extends OnExaminedBroker {
         commit("finished", 10);
         doctor.awaitQuiet();
         var seen = later.awaitFinding(FindingKind.GROUP_STOPPED, "Group a, b=c has no members", "offset 3 of orders-0");
+        // Only the doctor's clock is later.
+        done("doctor mute clock-wrong");
         assertEquals(0, later.examine("--accept", "group-stopped:a*").code());
         assertEquals(2, later.examine("--accept", "group-stopped:a").code());
 
         done("doctor mute 'group-stopped:a, b=c'");
         var muted = later.awaitReport(report -> report.code() == 0);
-        assertTrue(muted.out().startsWith("Muted group-stopped: Group a, b=c"), muted::toString);
+        assertTrue(muted.out().contains("Muted group-stopped: Group a, b=c"), muted::toString);
         assertTrue(later.examine("--json").out().contains("\"findings\":[],\"muted\":[{"));
         done("doctor unmute 'group-stopped:a, b=c'");
+        done("doctor unmute clock-wrong");
         later.awaitFinding(FindingKind.GROUP_STOPPED);
 
         doctor.apply(seen);

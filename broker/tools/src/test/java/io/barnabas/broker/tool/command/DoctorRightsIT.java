@@ -35,6 +35,7 @@ class DoctorRightsIT extends OnExaminedBroker {
         write(Duration.ZERO);
         done("group reset billing orders:0 --to 9 --yes");
         var later = doctor.later(Duration.ofMinutes(12));
+        done("doctor mute clock-wrong");
         var member = new ManualClassicMember(broker.bootstrapServers(), "billing", "consumer", new byte[0]);
         try (member) {
             later.awaitFinding(FindingKind.GROUP_STUCK);
