@@ -7,7 +7,7 @@ import io.barnabas.protocol.tier.BackupName;
 
 /**
  * Says that a backup was made before others whose names have earlier times, because a clock has gone back (decision 95).
- * All is in the object's key, so the listing of the backups reads it.
+ * The object's key holds all its data, so listing the backups needs no further request.
  *
  * @param orderMs the time at which the backup is sorted in
  */

@@ -104,7 +104,7 @@ final class OldBackups {
     }
 
     /**
-     * The times by which the backups expire, which rise in their order. One that is dated in the future counts as made
+     * Gives each backup the time from which its age counts, in ascending order. One that is dated in the future counts as made
      * just before its successor, and one whose clock was behind just after its predecessor.
      */
     private SortedMap<Long, StoredBackup> byTime(List<StoredBackup> oldestFirst) {

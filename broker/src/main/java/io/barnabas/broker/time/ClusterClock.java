@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import io.barnabas.storage.runtime.Clock;
 
 /**
- * The time of day of a broker (decision 95). It is that of its machine, unless other nodes contradict that, or have not
- * confirmed its last leap yet. Thread-safe.
+ * A broker's wall clock (decision 95). It follows the machine's clock, unless other nodes contradict that clock or have
+ * not yet confirmed its last jump. Thread-safe.
  */
 public final class ClusterClock implements Clock {
     /** Clocks that differ by no more agree. */
@@ -113,7 +113,7 @@ public final class ClusterClock implements Clock {
         }
     }
 
-    /** Takes all answers of a round, of which there is at least one. The time that most clocks show wins. */
+    /** Adopts the time that most clocks show. The list has all answers of a round, and must not be empty. */
     public synchronized void compare(List<Reading> others) {
         var theirs = others.stream().map(Reading::machineMs).toList();
         long ownMs = ownOffsetMs();

@@ -485,7 +485,9 @@ public final class JRaftQuorum implements Quorum {
     private void resignIfDiskIsBehind(long committedIndex) {
         if (committedIndex - storage.log().getLastLogIndex() > MAX_UNWRITTEN
                 && node.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
-            LOG.warn("Another controller takes over, because the disk of {} is far behind", config.directory());
+            LOG.warn(
+                    "This controller resigns, because its writes to the metadata log in {} are far behind",
+                    config.directory());
         }
     }
 

@@ -42,7 +42,7 @@ final class AppendValidator {
         return validator;
     }
 
-    /** Accepts timestamps that are so much later than the topic allows, because it may be that late. */
+    /** Raises the topic's limit for future timestamps, while a jump of the clock is not yet confirmed. */
     AppendValidator allowingLater(long ms) {
         records.allowLater(ms);
         return this;

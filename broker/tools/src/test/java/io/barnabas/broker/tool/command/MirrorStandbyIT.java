@@ -90,10 +90,7 @@ class MirrorStandbyIT {
     void noGroupIsSetForwardAfterAFailover() throws Exception {
         try (var pair = new MirrorPair(folder, Map.of(), Map.of())) {
             var target = pair.target;
-            pair.source.done("topic create invoices --partitions 1");
-            pair.mirror("orders", 2);
-            target.done(pair.start("--yes --topics orders,invoices"));
-            pair.source.commit("billing", "orders", new OffsetAndMetadata(0));
+            mirrorOrdersAndInvoices(pair);
             target.done("mirror sync");
             target.done(FORCE);
             pair.source.write("invoices", 2);
@@ -111,10 +108,7 @@ class MirrorStandbyIT {
     void norIfOnlyItsOutputWasMovedByForce() throws Exception {
         try (var pair = new MirrorPair(folder, Map.of(), Map.of())) {
             var target = pair.target;
-            pair.source.done("topic create invoices --partitions 1");
-            pair.mirror("orders", 2);
-            target.done(pair.start("--yes --topics orders,invoices"));
-            pair.source.commit("billing", "orders", new OffsetAndMetadata(0));
+            mirrorOrdersAndInvoices(pair);
             target.done(FORCE + " --topics invoices");
             target.done("mirror cut-over --writers-stopped --quiet-time 1 --topics orders --yes");
             pair.source.write("invoices", 2);
@@ -173,6 +167,13 @@ class MirrorStandbyIT {
             pair.target.done("mirror finish --yes");
             assertEquals(0, sync.answer().code());
         }
+    }
+
+    private static void mirrorOrdersAndInvoices(MirrorPair pair) throws Exception {
+        pair.source.done("topic create invoices --partitions 1");
+        pair.mirror("orders", 2);
+        pair.target.done(pair.start("--yes --topics orders,invoices"));
+        pair.source.commit("billing", "orders", new OffsetAndMetadata(0));
     }
 
     private static void assertRefusesWrites(MirrorPair.End cluster, String topic) {
