@@ -55,7 +55,7 @@ final class RebuiltIndex {
         log = repair.log();
         uploaded = repair.uploaded();
         name = UploadName.parse(link.name()).orElseThrow(() -> new IOException("An index names an invalid upload"));
-        earlierUploads = new UnindexedUploads(uploaded, name);
+        earlierUploads = new UnindexedUploads(log, uploaded, name);
         firstOffset = Math.min(name.firstOffset(), link.upload().firstOffset());
         endOffset = link.upload().endOffset();
         nextOffset = firstOffset;
@@ -146,7 +146,7 @@ final class RebuiltIndex {
             var part = new PartEntry().key(UploadName.part(number) + suffix).maxTimestampMs(-1);
             var key = uploaded.ownKey(link.name(), part.key());
             var batches = stored(key);
-            if (!follows(batches, limitOffset, true)) {
+            if (!follows(batches, limitOffset, true) || (number > 0 && !joinsLastPart(batches))) {
                 batches = fromElsewhere(limitOffset);
                 if (!follows(batches, limitOffset, true)) {
                     return;
@@ -160,6 +160,12 @@ final class RebuiltIndex {
             }
             data.parts().add(part.crc(UploadRepair.crcOf(batches)).endOffset(nextOffset));
         }
+    }
+
+    private boolean joinsLastPart(ByteBuffer batches) {
+        var first = new RecordBatches(batches).iterator().next();
+        int lastBytes = data.parts().get(data.parts().size() - 1).sizeBytes();
+        return first.baseOffset() <= nextOffset || UploadWriter.explainsGap(log, lastBytes, first);
     }
 
     private ByteBuffer fromElsewhere(long limitOffset) throws IOException {

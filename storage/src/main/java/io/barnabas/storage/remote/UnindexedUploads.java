@@ -8,24 +8,27 @@ import java.util.TreeSet;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.storage.log.PartitionLog;
 
 /**
  * The parts of the uploads before one whose index is lost, as the listing of their folder shows them. If their indexes
  * are lost too, nothing names these parts, and a sweep deletes them. Used for one repair. Blocks.
  */
 final class UnindexedUploads {
-    /** Of the uploads that may have an offset, all but one have failed or were replaced, so there are few. */
+    /** Only one upload has an offset in the end. The other candidates have failed or were replaced, which is rare. */
     private static final int MAX_CANDIDATES = 8;
 
     private static final Comparator<UploadName> YOUNGEST_FIRST =
             UploadName.BY_AGE.thenComparing(UploadName::random).reversed();
 
+    private final PartitionLog log;
     private final UploadedLog uploaded;
     private final UploadName next;
     /** Null until the folder is listed. */
     private List<UploadName> earlier;
 
-    UnindexedUploads(UploadedLog uploaded, UploadName next) {
+    UnindexedUploads(PartitionLog log, UploadedLog uploaded, UploadName next) {
+        this.log = log;
         this.uploaded = uploaded;
         this.next = next;
     }
@@ -61,21 +64,28 @@ final class UnindexedUploads {
         return earlier;
     }
 
-    /** It begins with the first part, because only the sound parts before a gap prove that compaction has made it. */
+    /** Reads all parts from the first one on, because a gap may mean that the part before it is damaged. */
     private ByteBuffer batchesOf(UploadName name, long offset) throws IOException {
         try {
+            int lastPartBytes = 0;
             for (int number = 0; ; number++) {
                 var key = uploaded.ownKey(name.toString(), UploadName.part(number));
                 var part = ByteBuffer.wrap(uploaded.store().get(key, UploadWriter.MAX_BYTES));
                 var wanted = ByteBuffer.allocate(part.remaining());
                 var batches = new RecordBatches(part);
+                boolean beginsLaterPart = number > 0;
                 for (var batch : batches) {
-                    if (!batch.crcIsValid() || batch.nextOffset() > next.firstOffset()) {
+                    boolean followsCut = beginsLaterPart
+                            && batch.baseOffset() > offset
+                            && !UploadWriter.explainsGap(log, lastPartBytes, batch);
+                    if (followsCut || !batch.crcIsValid() || batch.nextOffset() > next.firstOffset()) {
                         return wanted.flip();
                     } else if (batch.nextOffset() > offset) {
                         wanted.put(batch.bytes());
                     }
+                    beginsLaterPart = false;
                 }
+                lastPartBytes = wanted.capacity();
                 if (wanted.position() > 0 || wanted.capacity() == 0 || batches.endsWithPartialBatch()) {
                     return wanted.flip();
                 }

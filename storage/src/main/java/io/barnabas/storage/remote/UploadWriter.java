@@ -191,6 +191,14 @@ public final class UploadWriter {
         nextOffset = batch.nextOffset();
     }
 
+    /**
+     * Whether compaction explains a gap between a part and the batch that begins the next one. A part ends only if that
+     * batch does not fit. So one that has room for it was cut, and without its index no checksum shows that.
+     */
+    static boolean explainsGap(PartitionLog log, int partBytes, RecordBatch next) {
+        return log.mayHaveGaps() && (long) partBytes + next.sizeBytes() > UploadedPart.MAX_BYTES;
+    }
+
     static void count(RecordBatch batch, PartEntry part) {
         if (part.sizeBytes() == 0) {
             part.firstTimestampMs(

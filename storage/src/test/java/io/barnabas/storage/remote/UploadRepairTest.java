@@ -3,6 +3,7 @@ package io.barnabas.storage.remote;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
@@ -10,9 +11,11 @@ import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.protocol.tier.DamagedRanges;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.Batches;
+import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.TieredStart;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.barnabas.storage.remote.TieredLogs.NOW_MS;
@@ -147,6 +150,56 @@ class UploadRepairTest {
 
         mendAll();
         tiered.delete(unnamed);
+
+        assertEquals(DamagedRanges.NONE, mendAll());
+        assertEquals(batches, uploadedBatches());
+    }
+
+    /** Uploads two parts, and then a small upload. The first part is full with nine batches. */
+    private void uploadTwoParts(boolean isCompacted, int gapBetweenParts) throws IOException {
+        tiered.log.reconfigure(LogConfig.builder().compact(isCompacted).build());
+        long offset = 0;
+        for (int i = 0; i < 12; i++) {
+            offset += i == 9 ? gapBetweenParts : 0;
+            var batch = Batches.of(Batches.record(NOW_MS, "k", "v".repeat(900_000)));
+            // The base offset and the leader epoch.
+            batch.putLong(0, offset++).putInt(12, 0);
+            tiered.log.append(batch, Integer.MAX_VALUE, AppendOrigin.REPLICATION, NOW_MS);
+        }
+        tiered.log.advanceHighWatermark(Long.MAX_VALUE);
+        assertEquals(2, tiered.upload(offset - 1).parts().size());
+        tiered.upload(offset);
+        tiered.append(Batches.of(Batches.record(NOW_MS, "k", "v")), 0);
+        dropLocalRecords();
+    }
+
+    private void loseIndexes(int count) throws IOException {
+        tiered.delete(keys().stream().filter(UploadName::isIndex).limit(count).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
+    void aPartThatIsCutBetweenTwoBatchesIsNotTakenForCompacted(boolean isCompacted, int lostIndexes)
+            throws IOException {
+        uploadTwoParts(isCompacted, 0);
+        var key = keys().get(1);
+        var part = tiered.get(key, UploadedPart.MAX_BYTES);
+        tiered.put(key, Arrays.copyOf(part, part.length / 9 * 8));
+        loseIndexes(lostIndexes);
+
+        mendAll();
+
+        assertFalse(mendAll().within(8, 9).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void compactionMayLeaveAGapBetweenTwoParts(int lostIndexes) throws IOException {
+        uploadTwoParts(true, 5);
+        var batches = uploadedBatches();
+        loseIndexes(lostIndexes);
+
+        mendAll();
 
         assertEquals(DamagedRanges.NONE, mendAll());
         assertEquals(batches, uploadedBatches());
