@@ -95,7 +95,7 @@ final class DuplicateLogs {
         return log == one ? other : one;
     }
 
-    private boolean areOfTwoTopics() {
+    boolean areOfTwoTopics() {
         return !one.topicId().equals(other.topicId()) && isKnown(one) && isKnown(other);
     }
 

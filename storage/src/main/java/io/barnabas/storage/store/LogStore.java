@@ -51,7 +51,7 @@ public final class LogStore implements AutoCloseable {
     private final ConcurrentHashMap<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
     /**
      * Logs that are loaded but not in use. While the broker starts, these are all logs. Later, these
-     * are logs of partitions that have two logs, because a log directory has failed.
+     * are logs of partitions that have two logs, because a log directory has failed or the metadata was too old.
      */
     private final Set<PartitionLog> unused = ConcurrentHashMap.newKeySet();
 
@@ -170,7 +170,7 @@ public final class LogStore implements AutoCloseable {
         unused.add(log);
     }
 
-    /** Makes this log the one that its partition uses from now on. Called only while the broker starts. */
+    /** Makes this log the one that its partition uses from now on. */
     void use(PartitionLog log) {
         var before = put(log);
         if (before != null && before != log) {

@@ -40,6 +40,9 @@ final class NewLogs {
     /** The log directories that were requested for partitions that do not exist yet. */
     private final Map<TopicPartition, LogDirectory> preferred = new ConcurrentHashMap<>();
 
+    /** Loaded logs whose name another topic's log has taken. Only newer metadata tells whether their topics exist. */
+    private final Map<TopicIdPartition, PartitionLog> undecided = new ConcurrentHashMap<>();
+
     /** @param logs the logs of the store; new ones are added to it */
     NewLogs(LogStore store, LogStoreConfig config, ConcurrentHashMap<TopicPartition, PartitionLog> logs, Clock clock) {
         this.store = store;
@@ -58,6 +61,11 @@ final class NewLogs {
         return true;
     }
 
+    /** Lets {@link #create} take a log that is not in use. Called only while the broker starts. */
+    void keepUntilAskedFor(PartitionLog log) {
+        undecided.put(log.topicIdPartition(), log);
+    }
+
     /** See {@link LogStore#create}. */
     PartitionLog create(TopicIdPartition topicIdPartition, LogConfig logConfig) throws StorageException {
         var partition = topicIdPartition.topicPartition();
@@ -70,6 +78,11 @@ final class NewLogs {
             existing = existing(partition, topicIdPartition.topicId());
             if (existing != null) {
                 return existing;
+            }
+            var kept = undecided.remove(topicIdPartition);
+            if (kept != null && store.isUnused(kept)) {
+                store.use(kept);
+                return kept;
             }
             var restored = store.strays().takeBack(topicIdPartition, logConfig);
             if (restored.isPresent()) {

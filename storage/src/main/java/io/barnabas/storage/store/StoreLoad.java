@@ -158,6 +158,16 @@ final class StoreLoad {
                 adopt(both, stray.get(), true);
                 return;
             }
+            if (both.areOfTwoTopics()) {
+                store.newLogs().keepUntilAskedFor(log);
+                LOG.warn(
+                        "The log directories {} and {} have logs of two topics for partition {}, and the metadata of this"
+                                + " node has neither. Both logs are kept",
+                        other.directory(),
+                        log.directory(),
+                        log.partition());
+                return;
+            }
         } catch (StorageException e) {
             LOG.debug("Cannot compare {} and {}", other, log, e);
             if (!other.directory().isOnline() || !log.directory().isOnline()) {

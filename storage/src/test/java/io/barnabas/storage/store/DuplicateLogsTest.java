@@ -19,6 +19,8 @@ import io.barnabas.storage.log.PartitionLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.barnabas.storage.log.Batches.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -139,7 +141,6 @@ class DuplicateLogsTest {
         try (var store = StoredLogs.open(new RealDisk(), LogConfig.DEFAULTS, b)) {
             append(store.create(other, LogConfig.DEFAULTS), List.of("z"));
         }
-        assertThrows(LogDirectoryException.class, this::openBoth);
         try (var store = openBothRecordedIn(b)) {
             assertEquals(other.topicId(), StoredLogs.log(store, 0).topicId());
         }
@@ -197,13 +198,35 @@ class DuplicateLogsTest {
         try (var store = StoredLogs.open(disk, LogConfig.DEFAULTS, b)) {
             append(store.create(next, LogConfig.DEFAULTS), List.of("z"));
         }
-        assertThrows(LogDirectoryException.class, this::openBoth);
         var config = StoredLogs.builder(LogConfig.DEFAULTS, a, b)
                 .recordedTopicId(partition -> next.topicId())
                 .build();
         try (var store = LogStore.open(config, disk, () -> NOW)) {
             assertEquals(next.topicId(), StoredLogs.log(store, 0).topicId());
             assertEquals(1, StoredLogs.directoriesEndingWith("-stray", a));
+        }
+    }
+
+    /** Both topics may be deleted, or the metadata on this disk is older than the second one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ofTwoTopicsThatTheMetadataLacksEitherMayTurnOutToExist(boolean isSecond) throws IOException {
+        oneLog(new RealDisk(), a, 0, List.of("x", "y"));
+        var second = new TopicIdPartition(new Uuid(3, 4), "topic", 0);
+        try (var store = StoredLogs.open(new RealDisk(), LogConfig.DEFAULTS, b)) {
+            append(store.create(second, LogConfig.DEFAULTS), List.of("z"));
+        }
+        var existing = isSecond ? second : StoredLogs.partition(0);
+        openBoth().close();
+        try (var store = openBoth()) {
+            append(store.create(existing, LogConfig.DEFAULTS), List.of("more"));
+        }
+        var config = StoredLogs.builder(LogConfig.DEFAULTS, a, b)
+                .recordedTopicId(partition -> existing.topicId())
+                .build();
+        try (var store = LogStore.open(config, new RealDisk(), () -> NOW)) {
+            assertEquals(isSecond ? 2 : 3, StoredLogs.log(store, 0).view().logEndOffset());
+            assertEquals(1, StoredLogs.directoriesEndingWith("-stray", isSecond ? a : b));
         }
     }
 
