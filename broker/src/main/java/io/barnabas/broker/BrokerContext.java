@@ -1,6 +1,7 @@
 package io.barnabas.broker;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import io.barnabas.storage.runtime.StateBudget;
  *
  * @param image the committed metadata, which the parts may not have applied yet
  * @param brokerEpoch the epoch of this broker's registration
+ * @param isUnfenced by the answers to its last heartbeats
  */
 record BrokerContext(
         BrokerConfig config,
@@ -29,4 +31,5 @@ record BrokerContext(
         Supplier<List<MetadataDamage>> metadataDamage,
         ControllerChannel controller,
         Peers peers,
-        LongSupplier brokerEpoch) {}
+        LongSupplier brokerEpoch,
+        BooleanSupplier isUnfenced) {}

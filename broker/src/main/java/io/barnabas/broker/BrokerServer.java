@@ -183,7 +183,8 @@ public final class BrokerServer implements AutoCloseable {
                 metadataDamage,
                 controller,
                 peers,
-                () -> lifecycle.epoch());
+                () -> lifecycle.epoch(),
+                () -> lifecycle.isUnfenced());
         var incarnationId = environment.newId();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         if (missing.lacksTrustedRecords()) {

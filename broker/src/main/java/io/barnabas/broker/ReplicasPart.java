@@ -96,6 +96,7 @@ final class ReplicasPart implements BrokerPart {
                 ReplicaFetchSettings.of(config, context.brokerEpoch()),
                 new IntendedLeader(context.peers(), context.image()),
                 broker -> activeEpochOf(broker, context.image().get()),
+                context.isUnfenced(),
                 leader -> ParallelFetchers.acceptedBy(leader, context.image().get()),
                 request -> context.controller().ask(request).thenApply(ControllerChannel.Answer::response),
                 environment.ioThreads(),

@@ -88,8 +88,18 @@ final class LeaderReplica {
             await(appended.lastOffset(), allInsync, done);
         } else if (result instanceof AppendResult.Duplicate duplicate) {
             await(duplicate.lastOffset(), allInsync, done);
+        } else if (mayLackEarlierBatches(result)) {
+            return partition.rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
         return result;
+    }
+
+    /** A successor may have the missing batches. The producer would number its batches anew, and write some twice. */
+    private boolean mayLackEarlierBatches(AppendResult result) {
+        return result instanceof AppendResult.Rejected rejected
+                && rejected.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+                && followers != null
+                && !replication.isUnfenced();
     }
 
     /** Returns null if this leader takes new records. */

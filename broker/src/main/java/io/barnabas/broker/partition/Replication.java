@@ -15,6 +15,11 @@ public interface Replication {
         }
 
         @Override
+        public boolean isUnfenced() {
+            return true;
+        }
+
+        @Override
         public long maxLagMs() {
             return Long.MAX_VALUE;
         }
@@ -36,6 +41,9 @@ public interface Replication {
 
     /** The epoch of a broker that is neither fenced nor shutting down; otherwise −1. Any thread. */
     long activeEpoch(int brokerId);
+
+    /** False if this broker has not heard from the controller for so long that others may lead instead. Any thread. */
+    boolean isUnfenced();
 
     /** {@code replica.lag.time.max.ms}: a replica that was caught up within this time may stay in sync. Any thread. */
     long maxLagMs();

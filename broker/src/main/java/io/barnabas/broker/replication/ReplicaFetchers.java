@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
@@ -45,6 +46,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private final ReplicaFetchSettings settings;
     private final Peers peers;
     private final ToLongFunction<Integer> activeEpochs;
+    private final BooleanSupplier isUnfenced;
     private final IsrChanges isrChanges;
     private final IoJobExecutor ioThreads;
     private final Timer timer;
@@ -76,6 +78,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
             ReplicaFetchSettings settings,
             Peers peers,
             ToLongFunction<Integer> activeEpochs,
+            BooleanSupplier isUnfenced,
             IntUnaryOperator acceptedFetchers,
             Function<AlterPartitionRequest, CompletionStage<AlterPartitionResponse>> controller,
             IoJobExecutor ioThreads,
@@ -85,6 +88,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         this.settings = settings;
         this.peers = peers;
         this.activeEpochs = activeEpochs;
+        this.isUnfenced = isUnfenced;
         this.acceptedFetchers = acceptedFetchers;
         this.held = new HeldResponses(settings.maxBytes(), peers);
         this.isrChanges = new IsrChanges(settings.brokerId(), settings.brokerEpoch(), controller, timer, telemetry);
@@ -168,6 +172,11 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     @Override
     public long activeEpoch(int brokerId) {
         return activeEpochs.applyAsLong(brokerId);
+    }
+
+    @Override
+    public boolean isUnfenced() {
+        return isUnfenced.getAsBoolean();
     }
 
     @Override

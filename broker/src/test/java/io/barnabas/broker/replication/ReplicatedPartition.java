@@ -354,6 +354,7 @@ final class ReplicatedPartition implements AutoCloseable {
                             fetchers),
                     new Network(),
                     this::activeEpoch,
+                    () -> true,
                     leader -> acceptedFetchers,
                     ReplicatedPartition.this::alterPartition,
                     job -> post(otherWritesMs, job),
