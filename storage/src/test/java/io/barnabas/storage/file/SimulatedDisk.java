@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -38,6 +39,8 @@ public final class SimulatedDisk implements Disk {
     private static final String CRASHED = "The machine has crashed";
 
     private static final Path ONLY_FILE = Path.of("/file");
+
+    private LongSupplier creationMs = () -> 0;
 
     private sealed interface Node {}
 
@@ -170,7 +173,7 @@ public final class SimulatedDisk implements Disk {
     /** Puts a copy of a file in its place, behind the back of the process. */
     public synchronized void putBack(Path file, byte[] content) {
         var directory = (DirectoryNode) node(file.getParent());
-        directory.change(null, file.getFileName().toString(), new FileNode(new SimulatedFile()));
+        directory.change(null, file.getFileName().toString(), newFile());
         directory.force();
         overwrite(file, 0, content);
     }
@@ -391,7 +394,7 @@ public final class SimulatedDisk implements Disk {
     public synchronized FileChannel openOrCreate(Path file) throws IOException {
         check("create", file);
         if (node(file) == null) {
-            parent(file).change(null, file.getFileName().toString(), new FileNode(new SimulatedFile()));
+            parent(file).change(null, file.getFileName().toString(), newFile());
         }
         return open(file);
     }
@@ -418,7 +421,18 @@ public final class SimulatedDisk implements Disk {
         throw new NoSuchFileException(file.toString());
     }
 
-    /** This disk has no clock. The marker of a shutdown is its newest file, and only a new size shows a change. */
+    /** From now on, a new file has the time of its creation. Retention would otherwise take an empty segment for ancient. */
+    public synchronized void dateFilesBy(LongSupplier clockMs) {
+        creationMs = clockMs;
+    }
+
+    private FileNode newFile() {
+        var file = new SimulatedFile();
+        file.modifiedMs = creationMs.getAsLong();
+        return new FileNode(file);
+    }
+
+    /** Writes have no time. The marker of a shutdown is its newest file, and only a new size shows a change. */
     @Override
     public synchronized Optional<FileStamp> stamp(Path file) {
         return node(file) instanceof FileNode found

@@ -20,7 +20,7 @@ final class SimulatedFile {
     private byte[] durable = new byte[0];
     private final List<Change> unsynced = new ArrayList<>();
 
-    /** 0 unless it was set, because the disk has no clock. */
+    /** A write does not change it. */
     volatile long modifiedMs;
 
     /** Differs in a copy. It is not unique, because a counter for all disks would make runs depend on each other. */
@@ -38,7 +38,9 @@ final class SimulatedFile {
     }
 
     synchronized SimulatedFile snapshot() {
-        return new SimulatedFile(Arrays.copyOf(content, size), inode + 1);
+        var copy = new SimulatedFile(Arrays.copyOf(content, size), inode + 1);
+        copy.modifiedMs = modifiedMs;
+        return copy;
     }
 
     synchronized int size() {

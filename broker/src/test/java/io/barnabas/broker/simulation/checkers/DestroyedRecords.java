@@ -296,10 +296,12 @@ public final class DestroyedRecords {
         now.removingReplicas().forEach(nodeId -> removingSince.putIfAbsent(new Replica(id, nodeId), image.index()));
     }
 
-    /** One batch of the metadata may end a reassignment that removes an absent node's replica, and begin one that adds it. */
+    /** One batch of the metadata may remove an absent node's replica, and begin a reassignment that adds it. */
     private static boolean isAddedAgain(int nodeId, PartitionImage was, PartitionImage now) {
         return now.addingReplicas().contains(nodeId)
-                && was.removingReplicas().contains(nodeId)
+                && was.replicas().contains(nodeId)
+                && (was.removingReplicas().contains(nodeId)
+                        || !was.addingReplicas().contains(nodeId))
                 && now.directoryOf(nodeId).equals(DirectoryIds.LOST);
     }
 

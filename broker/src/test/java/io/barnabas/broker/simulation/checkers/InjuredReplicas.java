@@ -167,6 +167,7 @@ public final class InjuredReplicas {
                     return true;
                 }
                 if (batch.baseOffset() < next
+                        || batch.baseOffset() >= extent.endOffset()
                         || (batch.baseOffset() > Math.max(next, start) && !mayHaveGaps)
                         || ((batch.baseOffset() < endOffset && batch.nextOffset() > start)
                                 ? !isCommitted(replica.id(), batch)

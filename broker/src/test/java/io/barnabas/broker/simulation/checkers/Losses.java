@@ -104,7 +104,7 @@ public final class Losses {
     }
 
     /** Whether a record that was committed at this offset is lost. Another may have taken its place. */
-    boolean include(TopicIdPartition partition, long offset) {
+    public boolean include(TopicIdPartition partition, long offset) {
         return losses.stream()
                 .anyMatch(loss ->
                         loss.partition.equals(partition) && loss.offset <= offset && offset < loss.offset + loss.count);

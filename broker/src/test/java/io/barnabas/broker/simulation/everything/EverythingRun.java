@@ -17,6 +17,7 @@ import io.barnabas.broker.simulation.checkers.Losses;
 import io.barnabas.broker.simulation.checkers.MetadataPromises;
 import io.barnabas.broker.simulation.clients.Clients;
 import io.barnabas.broker.simulation.clients.DisputeSettler;
+import io.barnabas.broker.simulation.clients.LossSettler;
 import io.barnabas.broker.simulation.clients.ProgressProbes;
 import io.barnabas.broker.simulation.clients.SingleRequest;
 import io.barnabas.broker.simulation.clients.Target;
@@ -151,6 +152,7 @@ final class EverythingRun {
 
         lookAfter(operator);
         new DisputeSettler(cluster).start();
+        new LossSettler(cluster).start();
         schemas.ifPresent(RegistryLoad::finish);
         await("the clients are done", clients::areDone);
         if (recipe.has(Ingredient.QUOTAS)) {

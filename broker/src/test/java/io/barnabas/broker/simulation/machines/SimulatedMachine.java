@@ -137,6 +137,7 @@ public final class SimulatedMachine {
         }
         events.log(this + ": starts");
         disk.beforeEachOperation((operation, path) -> network.watcher().diskOperation(this, operation, path));
+        disk.dateFilesBy(events::nowMs);
         node = new SimulatedNode(network, quorum, disk, List.copyOf(directoryIds.values()), boot, config);
         var started = node;
         if (quorum.isAlone()) {
