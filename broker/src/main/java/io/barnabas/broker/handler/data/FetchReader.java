@@ -174,7 +174,7 @@ final class FetchReader {
             return null;
         }
         try {
-            return readLog(target, partition, leadership.epoch(), left, fetcher, atLeastOneBatch, gate);
+            return readLog(context, target, partition, leadership.epoch(), left, fetcher, atLeastOneBatch, gate);
         } catch (IOException e) {
             return failed(target, partition, ErrorCode.KAFKA_STORAGE_ERROR);
         } catch (CorruptRecordsException e) {
@@ -194,6 +194,7 @@ final class FetchReader {
     }
 
     private FetchedPartition readLog(
+            RequestContext context,
             FetchTarget target,
             Partition partition,
             int leaderEpoch,
@@ -220,7 +221,8 @@ final class FetchReader {
         } else {
             fetched = readRecords(target, partition, left, fetcher, atLeastOneBatch, gate);
         }
-        if (fetcher.isFollower() && !fetched.failed()) {
+        // While this read has waited for the disk, the follower may have reported a newer offset on another connection.
+        if (fetcher.isFollower() && !fetched.failed() && !context.connection().isClosed()) {
             var refusal = partition.followerFetched(
                     fetcher.brokerId(),
                     fetcher.brokerEpoch(),
