@@ -353,13 +353,13 @@ public final class DestroyedRecords {
                 : topic.partition(id.topicPartition().partition()).leaderEpoch();
     }
 
-    /** Once a node has heard of the removal, any log that it has is a new replica. */
+    /** Once a node has heard of the removal, any log that it has is a new replica. It copies even before it serves. */
     private void forgetRemovals() {
         removedAt.entrySet().removeIf(removal -> {
             var id = removal.getKey().partition;
-            var node = cluster.machine(removal.getKey().nodeId).node();
-            var replica = node.partition(id.topicPartition());
-            return node.isServing() && replica != null && replica.leadership().partitionEpoch() > removal.getValue();
+            var machine = cluster.machine(removal.getKey().nodeId);
+            var replica = machine.node().partition(id.topicPartition());
+            return machine.isUp() && replica != null && replica.leadership().partitionEpoch() > removal.getValue();
         });
     }
 

@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 public final class BackupOperator {
     private static final int TRIES = 10;
+    private static final int TRIES_WITHOUT_ANSWER = 30;
     private static final long PAUSE_MS = 3_000;
     private static final Pattern DAMAGE =
             Pattern.compile("objects of (\\S+)-0 are lost or damaged at the offsets ([\\d to,]+)");
@@ -53,13 +54,18 @@ public final class BackupOperator {
     }
 
     public void backUpCompletely() {
+        int refusals = 0;
         for (int tries = 1; ; tries++) {
             var said = new StringBuilder();
             boolean isComplete = run(new BackupJobRequest(), said);
             if (run(new BackupJobRequest().verify(true), said) && isComplete) {
                 return;
             }
-            assertTrue(tries < TRIES, () -> "No backup is complete and intact again: " + said);
+            // A command that has asked a destroyed node gets no answer.
+            refusals += said.isEmpty() ? 0 : 1;
+            assertTrue(
+                    refusals < TRIES && tries < TRIES_WITHOUT_ANSWER,
+                    () -> "No backup is complete and intact again: " + said);
             DAMAGE.matcher(said).results().forEach(this::putBack);
             ABORT.matcher(said).results().forEach(this::abort);
             time.pass(PAUSE_MS);

@@ -16,6 +16,7 @@ import io.barnabas.storage.file.SimulatedDisk;
 /** A machine with a disk. It runs one node, which may be restarted many times. */
 public final class SimulatedMachine {
     private static final long MAX_DOWN_MS = 3_000;
+    private static final long HUNG_LOOK_MS = 500;
     private static final long MAX_LEAVE_MS = 5_000;
     /** A node must serve clients within this time after its start, if there are no other faults. */
     private static final long MAX_START_MS = 30_000;
@@ -211,25 +212,31 @@ public final class SimulatedMachine {
         events.log(this + ": stops");
         var stopping = node;
         lastStopped = node;
-        Runnable end = () -> {
-            if (stopping.process().isAlive()) {
-                try {
-                    stopping.close();
-                    hasStoppedCleanly = !stopping.hasFailingDisk();
-                } finally {
-                    // The machine may halt on the way.
-                    stopping.process().die();
-                    disk = disk.killProcess();
-                    network.died(stopping.process(), false);
-                    events.log(this + ": has stopped");
-                    whenStopped.run();
-                }
-            }
-        };
+        Runnable end = () -> close(stopping, whenStopped);
         node.process().run(() -> {
             stopping.leave().thenRun(() -> stopping.process().soon(end));
             stopping.process().timer().schedule(MAX_LEAVE_MS, end);
         });
+    }
+
+    private void close(SimulatedNode stopping, Runnable whenStopped) {
+        var process = stopping.process();
+        if (process.isAlive() && process.hasHungDisk()) {
+            // A shutdown flushes the logs, so it waits for the disk.
+            process.timer().schedule(HUNG_LOOK_MS, () -> close(stopping, whenStopped));
+        } else if (process.isAlive()) {
+            try {
+                stopping.close();
+                hasStoppedCleanly = !stopping.hasFailingDisk();
+            } finally {
+                // The machine may halt on the way.
+                process.die();
+                disk = disk.killProcess();
+                network.died(process, false);
+                events.log(this + ": has stopped");
+                whenStopped.run();
+            }
+        }
     }
 
     /** Whether the last node that has ended here was stopped, and nothing has befallen its disks. */

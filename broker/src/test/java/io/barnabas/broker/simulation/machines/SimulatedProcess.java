@@ -148,6 +148,10 @@ public final class SimulatedProcess implements BrokerEnvironment {
         writesHang = writesToo;
     }
 
+    boolean hasHungDisk() {
+        return syncsHang;
+    }
+
     public void freeDisk() {
         events.log(network.nameOf(nodeId) + ": the disk answers");
         syncsHang = false;
