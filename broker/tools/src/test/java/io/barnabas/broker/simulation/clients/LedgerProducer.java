@@ -97,7 +97,18 @@ public final class LedgerProducer {
                     .v3AndBelowProducerId(id)
                     .v3AndBelowProducerEpoch(epoch)
                     .v3AndBelowTopics(List.of(topic));
-            site.insist(site.coordinator(true), request, 3, added -> send(batch, done));
+            var asked = site;
+            asked.send(asked.coordinator(true).getAsInt(), request, 3, response -> {
+                var error = Site.errorOf(response);
+                if (error == ErrorCode.NONE) {
+                    send(batch, done);
+                } else {
+                    assertTrue(
+                            Site.passes(error) || isFence(asked, batch, error),
+                            () -> asked + " answers " + response + " to " + request);
+                    asked.later(() -> write(batch, done));
+                }
+            });
         } else {
             send(batch, done);
         }
@@ -155,14 +166,18 @@ public final class LedgerProducer {
                 ledger.acknowledged(asked, batch.place, baseOffset(response), batch.entries);
                 done.accept(baseOffset(response) + batch.entries.size());
             } else {
-                boolean isFenced =
-                        error == ErrorCode.TOPIC_AUTHORIZATION_FAILED && asked.mirrored(batch.place.topic()) == null;
                 assertTrue(
-                        Site.passes(error) || isFenced || (isBehind && error == ErrorCode.POLICY_VIOLATION),
+                        Site.passes(error)
+                                || isFence(asked, batch, error)
+                                || (isBehind && error == ErrorCode.POLICY_VIOLATION),
                         () -> asked + " refuses " + batch.entries + ": " + response);
                 asked.later(() -> send(batch, done));
             }
         });
+    }
+
+    private static boolean isFence(Site asked, Batch batch, ErrorCode error) {
+        return error == ErrorCode.TOPIC_AUTHORIZATION_FAILED && asked.mirrored(batch.place.topic()) == null;
     }
 
     public static long baseOffset(ProduceResponse response) {
