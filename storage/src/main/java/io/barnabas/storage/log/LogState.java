@@ -236,7 +236,12 @@ final class LogState {
     /** Rebuilds the producer state for the new log end after a truncation. */
     void rebuildProducers(long endOffset, long nowMs) throws IOException {
         boolean wasComplete = producers.isComplete();
+        boolean haveAllExpired = wasComplete && producers.producerCount() == 0;
         ProducerRebuild.rebuild(producers, producerSource(endOffset), Collections.emptySortedSet(), nowMs);
+        if (haveAllExpired) {
+            // Only one whose marker was cut off returns, because its transaction is open again.
+            producers.expire(nowMs);
+        }
         producers.highWatermark(highWatermark);
         if (!wasComplete) {
             // Transaction indexes may have grown.

@@ -483,10 +483,6 @@ public final class ProducerLedger {
         snapshots.keepWithin(lastUselessSnapshot(logStartOffset), logEndOffset);
         boolean wasComplete = isComplete();
         unknownFrom = ALL_KNOWN;
-        if (producers.isEmpty() && unstable.isEmpty() && endOffset > logEndOffset) {
-            // There is nothing to forget. A snapshot would bring back transactions that have ended since.
-            endOffset = logEndOffset;
-        }
         if (wasComplete && endOffset == logEndOffset) {
             logStartOffset(logStartOffset);
         } else {
