@@ -3,6 +3,7 @@ package io.barnabas.storage.index;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 
 import io.barnabas.storage.file.LeasedFile;
 
@@ -43,11 +44,11 @@ public final class TimeIndex extends SortedEntries {
         lastTimestampMs = timestampMs;
     }
 
-    /** A file that was cut is damage for the scan to mend, and no reason to take the log directory offline. */
+    /** A file that was cut or deleted is damage for the scan to mend, and no reason to take the log directory offline. */
     private long readLastTimestampMs() throws IOException {
         try {
             return last().timestampMs();
-        } catch (EOFException e) {
+        } catch (EOFException | NoSuchFileException e) {
             return -1;
         }
     }

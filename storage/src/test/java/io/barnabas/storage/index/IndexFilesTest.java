@@ -68,6 +68,14 @@ class IndexFilesTest {
     }
 
     @Test
+    void aTimeIndexWhoseFileWasDeletedTakesEntries() throws IOException {
+        var index = times(1);
+        index.append(5, BASE + 3);
+        index.writeOut();
+        assertEquals(new TimeIndex.Entry(5, BASE + 3), index.last());
+    }
+
+    @Test
     void truncationCutsTailAndFile() throws IOException {
         var index = offsets(0);
         for (int i = 0; i < 1_500; i++) {
