@@ -47,12 +47,12 @@ public final class EarlierBatches {
     }
 
     /**
-     * Adds a batch if it comes before the oldest known one of its producer; ignores any other. Precondition:
+     * Adds a batch if it comes right before the oldest known one of its producer; ignores any other. Precondition:
      * batches are passed newest first.
      */
     public void add(Batch batch) {
         var state = lacking.get(batch.producerId());
-        if (state != null && state.isAfter(batch)) {
+        if (state != null && state.isRightAfter(batch)) {
             state.addEarlier(batch);
             if (!state.lacksBatches()) {
                 lacking.remove(batch.producerId());

@@ -156,11 +156,10 @@ final class ProducerState {
         return batches[0] - offsetDelta(0);
     }
 
-    /** Whether the oldest known batch follows this one. Compaction may have removed some between them. */
-    boolean isAfter(EarlierBatches.Batch batch) {
+    /** Whether the oldest known batch directly follows this one. */
+    boolean isRightAfter(EarlierBatches.Batch batch) {
         return batch.producerEpoch() == epoch
-                && (batch.lastSequence() < firstSequence(0)
-                        || batch.lastSequence() == sequenceBefore(firstSequence(0), 1))
+                && batch.lastSequence() == sequenceBefore(firstSequence(0), 1)
                 && batch.lastOffset() < oldestOffset();
     }
 

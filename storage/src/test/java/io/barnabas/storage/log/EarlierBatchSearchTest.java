@@ -218,21 +218,6 @@ class EarlierBatchSearchTest {
     }
 
     @Test
-    void batchesBeforeOneThatCompactionHasRemoved() throws IOException {
-        open(LogConfig.builder().compact(true));
-        int[] kept = {0, 1, 3, 4};
-        for (int sequence : kept) {
-            // The base offset and the leader epoch.
-            var copied = batch(7, sequence, 2).putLong(0, sequence).putInt(12, 1);
-            log.append(copied, Integer.MAX_VALUE, AppendOrigin.REPLICATION, NOW);
-        }
-        readsAtStart();
-        for (int sequence : kept) {
-            assertKnown(sequence, batch(7, sequence, 2));
-        }
-    }
-
-    @Test
     void batchesBeforeTheSequencesWrapped() throws IOException {
         open(LogConfig.builder());
         log.truncateFullyAndStartAt(1L << 31, NOW);
