@@ -124,7 +124,8 @@ public final class AbandonedRecords {
         }
         var source = segment.log().acquire();
         try (var target = disk.openOrCreate(aside.resolve(SegmentNames.name(segment.baseOffset(), SegmentNames.LOG)))) {
-            transfer(source, start, segment.sizeBytes(), target);
+            // Damage may have cut the file.
+            transfer(source, start, Math.min(segment.sizeBytes(), source.size()), target);
             Disk.force(target);
         } finally {
             segment.log().release();

@@ -104,6 +104,15 @@ class AbandonedRecordsTest {
     }
 
     @Test
+    void aSegmentThatHasLostItsBytesDoesNotTakeTheDirectoryOffline() throws IOException {
+        var divided = log.view().extentAt(CUT);
+        disk.cut(divided.segment().log().path(), 0);
+        AbandonedRecords.keep(log, divided.segment().baseOffset(), () -> log.truncateFullyAndStartAt(500, NOW));
+        assertTrue(log.directory().isOnline());
+        assertEquals(RECORDS, store.strays().list().get(0).endOffset());
+    }
+
+    @Test
     void withoutRoomForTheSegmentThatIsCutNothingIsWritten() throws IOException {
         leaveFree(RESERVE_BYTES + 3_000);
         var created = new AtomicInteger();
