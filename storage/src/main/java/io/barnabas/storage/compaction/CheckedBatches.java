@@ -41,12 +41,7 @@ final class CheckedBatches {
                 context.goOn();
                 var batch = scan.batch();
                 context.throttle(batch.sizeBytes());
-                if (!batch.crcIsValid()) {
-                    throw new DamagedSegmentException(
-                            segment,
-                            "The batch at offset " + batch.baseOffset() + " (" + segment + ", position "
-                                    + scan.position() + ") does not match its checksum");
-                }
+                verifyChecksum(segment, scan);
                 if (batch.baseOffset() < nextOffset) {
                     throw new DamagedSegmentException(
                             segment, "The offsets of " + segment + " go back at " + nextOffset);
@@ -67,6 +62,15 @@ final class CheckedBatches {
             return true;
         } finally {
             segment.log().release();
+        }
+    }
+
+    static void verifyChecksum(Segment segment, BatchScan scan) {
+        if (!scan.batch().crcIsValid()) {
+            throw new DamagedSegmentException(
+                    segment,
+                    "The batch at offset " + scan.batch().baseOffset() + " (" + segment + ", position "
+                            + scan.position() + ") does not match its checksum");
         }
     }
 

@@ -58,6 +58,7 @@ final class WaitingSample {
         var scan = new BatchScan(channel, start, segment.sizeBytes(), PLACE_BYTES);
         try {
             while (readBytes < PLACE_BYTES && CheckedBatches.next(segment, scan)) {
+                CheckedBatches.verifyChecksum(segment, scan);
                 readBytes += scan.batch().sizeBytes();
                 var unused = filter.filter(scan.batch());
             }
