@@ -19,7 +19,7 @@ import io.barnabas.storage.runtime.StateBudget;
  *
  * @param image the committed metadata, which the parts may not have applied yet
  * @param brokerEpoch the epoch of this broker's registration
- * @param isUnfenced by the answers to its last heartbeats
+ * @param isUnfenced whether the controller's recent heartbeat responses say that this broker is unfenced
  */
 record BrokerContext(
         BrokerConfig config,

@@ -94,7 +94,7 @@ final class LeaderReplica {
         return result;
     }
 
-    /** A successor may have the missing batches. The producer would number its batches anew, and write some twice. */
+    /** A new leader may have the missing batches. The producer would reset its sequence numbers, and write duplicates. */
     private boolean mayLackEarlierBatches(AppendResult result) {
         return result instanceof AppendResult.Rejected rejected
                 && rejected.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER

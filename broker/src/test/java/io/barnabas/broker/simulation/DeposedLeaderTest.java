@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** A producer that is told OUT_OF_ORDER_SEQUENCE_NUMBER numbers its batches anew, and may then write one twice. */
+/** After OUT_OF_ORDER_SEQUENCE_NUMBER, a producer resets its sequence numbers, which can duplicate a batch. */
 class DeposedLeaderTest {
     @Test
     void aLeaderThatIsCutOffDoesNotJudgeSequenceNumbers() {

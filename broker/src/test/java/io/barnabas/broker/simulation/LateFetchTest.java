@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-/** A follower's fetch may wait for the leader's disk until long after the follower has gone on. All times are simulated. */
+/** A fetch may still wait for the leader's disk when its follower has reconnected and fetched newer offsets. */
 class LateFetchTest {
     private static final int FOLLOWER = 3;
 

@@ -239,7 +239,7 @@ final class LogState {
         boolean haveAllExpired = wasComplete && producers.producerCount() == 0;
         ProducerRebuild.rebuild(producers, producerSource(endOffset), Collections.emptySortedSet(), nowMs);
         if (haveAllExpired) {
-            // Only one whose marker was cut off returns, because its transaction is open again.
+            // The replay brings expired producers back. Keep only those whose transaction is open again.
             producers.expire(nowMs);
         }
         producers.highWatermark(highWatermark);

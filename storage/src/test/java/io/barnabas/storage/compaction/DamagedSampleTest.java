@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-/** Only a failure that names its segment leads to a repair. After any other, a log is not compacted for an hour. */
+/** The compactor starts a repair only for a corruption error. After any other error, it skips the log for an hour. */
 class DamagedSampleTest {
     private static final long NOW = 1_000_000;
 

@@ -421,7 +421,7 @@ public final class SimulatedDisk implements Disk {
         throw new NoSuchFileException(file.toString());
     }
 
-    /** From now on, a new file has the time of its creation. Retention would otherwise take an empty segment for ancient. */
+    /** Sets the modification time of new files. With the default of 0, retention deletes an empty segment at once. */
     public synchronized void dateFilesBy(LongSupplier clockMs) {
         creationMs = clockMs;
     }

@@ -61,7 +61,7 @@ public final class BackupOperator {
             if (run(new BackupJobRequest().verify(true), said) && isComplete) {
                 return;
             }
-            // A command that has asked a destroyed node gets no answer.
+            // A try without any response does not count as a refusal, because its node may be destroyed.
             refusals += said.isEmpty() ? 0 : 1;
             assertTrue(
                     refusals < TRIES && tries < TRIES_WITHOUT_ANSWER,

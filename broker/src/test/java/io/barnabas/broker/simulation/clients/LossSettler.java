@@ -13,7 +13,7 @@ import io.barnabas.protocol.message.LogDamageRequest;
 public record LossSettler(SimulatedCluster cluster) {
     private static final long LOOK_MS = 5_000;
 
-    /** Looks at intervals from now on. Its requests reach any node, so it may need several. */
+    /** Checks for holes every few seconds. Each request goes to a random node, so a hole may take several checks. */
     public void start() {
         cluster.events().afterMs(LOOK_MS, () -> {
             cluster.machines().stream()
