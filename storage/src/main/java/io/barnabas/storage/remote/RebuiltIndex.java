@@ -143,8 +143,8 @@ final class RebuiltIndex {
 
     private void addParts(long limitOffset, String suffix, UploadedProducers producers) throws IOException {
         for (int number = 0; nextOffset < limitOffset; number++) {
-            var part = new PartEntry().key(UploadName.part(number) + suffix).maxTimestampMs(-1);
-            var key = uploaded.ownKey(link.name(), part.key());
+            var part = UploadName.part(number) + suffix;
+            var key = uploaded.ownKey(link.name(), part);
             var batches = stored(key);
             if (!follows(batches, limitOffset, true) || (number > 0 && !joinsLastPart(batches))) {
                 batches = fromElsewhere(limitOffset);
@@ -153,19 +153,55 @@ final class RebuiltIndex {
                 }
                 uploaded.store().put(key, new Chunk.Bytes(batches.duplicate()));
             }
-            for (var batch : new RecordBatches(batches)) {
-                UploadWriter.count(batch, part);
-                producers.add(batch);
-                add(batch);
+            if (number > 0 && link.isGuessed()) {
+                fillGapBefore(batches.getLong(0), part + "-gap", producers);
             }
-            data.parts().add(part.crc(UploadRepair.crcOf(batches)).endOffset(nextOffset));
+            addPart(part, batches, producers);
         }
     }
 
-    private boolean joinsLastPart(ByteBuffer batches) {
+    /** Without the upload's size, nothing shows that the last part was cut. So what the disk has in the gap is added. */
+    private void fillGapBefore(long offset, String key, UploadedProducers producers) throws IOException {
+        if (offset > nextOffset && repair.logAgrees()) {
+            var local = LocalBatches.read(log, nextOffset, offset, UploadedPart.MAX_BYTES);
+            if (follows(local, offset, true)) {
+                uploaded.store().put(uploaded.ownKey(link.name(), key), new Chunk.Bytes(local.duplicate()));
+                addPart(key, local, producers);
+            }
+        }
+    }
+
+    private void addPart(String key, ByteBuffer batches, UploadedProducers producers) {
+        var part = new PartEntry().key(key).maxTimestampMs(-1);
+        for (var batch : new RecordBatches(batches)) {
+            UploadWriter.count(batch, part);
+            producers.add(batch);
+            add(batch);
+        }
+        data.parts().add(part.crc(UploadRepair.crcOf(batches)).endOffset(nextOffset));
+    }
+
+    private boolean joinsLastPart(ByteBuffer batches) throws IOException {
         var first = new RecordBatches(batches).iterator().next();
         int lastBytes = data.parts().get(data.parts().size() - 1).sizeBytes();
-        return first.baseOffset() <= nextOffset || UploadWriter.explainsGap(log, lastBytes, first);
+        return first.baseOffset() <= nextOffset || (UploadWriter.explainsGap(log, lastBytes, first) && !lacksBytes());
+    }
+
+    /** Whether the parts in the store are smaller than a later index says. */
+    private boolean lacksBytes() throws IOException {
+        if (link.isGuessed()) {
+            return false;
+        }
+        var objects = new ArrayList<ObjectStore.StoredObject>();
+        uploaded.store().list(uploaded.ownKey(link.name(), ""), page -> {
+            objects.addAll(page);
+            return true;
+        });
+        long storedBytes = objects.stream()
+                .filter(object -> !UploadName.isIndex(object.key()))
+                .mapToLong(ObjectStore.StoredObject::sizeBytes)
+                .sum();
+        return storedBytes < link.upload().sizeBytes();
     }
 
     private ByteBuffer fromElsewhere(long limitOffset) throws IOException {

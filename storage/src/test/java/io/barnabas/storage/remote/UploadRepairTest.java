@@ -192,6 +192,47 @@ class UploadRepairTest {
         assertFalse(mendAll().within(8, 9).isEmpty());
     }
 
+    /** The first part ends with a small batch, so it has no room for the next large one even without that batch. */
+    private void uploadAndCutSmallBatch() throws IOException {
+        tiered.log.reconfigure(LogConfig.builder().compact(true).build());
+        for (int i = 0; i < 12; i++) {
+            tiered.append(Batches.of(Batches.record(NOW_MS, "k", "v".repeat(i == 9 ? 1 : 900_000))), 0);
+        }
+        assertEquals(10, tiered.upload(11).parts().get(0).endOffset());
+        var key = keys().get(1);
+        var part = tiered.get(key, UploadedPart.MAX_BYTES);
+        int smallBytes = Batches.of(Batches.record(NOW_MS, "k", "v")).remaining();
+        tiered.put(key, Arrays.copyOf(part, part.length - smallBytes));
+    }
+
+    @Test
+    void theSizeInALaterIndexShowsThatAPartHasLostASmallBatch() throws IOException {
+        uploadAndCutSmallBatch();
+        tiered.upload(12);
+        tiered.append(Batches.of(Batches.record(NOW_MS, "k", "v")), 0);
+        dropLocalRecords();
+        loseIndexes(1);
+
+        mendAll();
+
+        assertFalse(mendAll().within(9, 10).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void withoutALaterIndexTheLocalLogFillsTheGap(int uploads) throws IOException {
+        uploadAndCutSmallBatch();
+        if (uploads > 1) {
+            tiered.upload(12);
+        }
+        loseIndexes(uploads);
+
+        mendAll();
+
+        assertEquals(DamagedRanges.NONE, mendAll());
+        assertEquals(tiered.pointer.endOffset(), uploadedBatches().size());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void compactionMayLeaveAGapBetweenTwoParts(int lostIndexes) throws IOException {
