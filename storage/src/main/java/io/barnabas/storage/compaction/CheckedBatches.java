@@ -8,6 +8,8 @@ import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.segment.BatchScan;
+import io.barnabas.storage.segment.IndexedOffsets;
+import io.barnabas.storage.segment.IndexedOffsets.OffsetRange;
 import io.barnabas.storage.segment.Segment;
 
 /** Reads the batches of a segment for a compaction: throttled, and each with its checksum verified. */
@@ -46,6 +48,8 @@ final class CheckedBatches {
                     throw new DamagedSegmentException(
                             segment, "The offsets of " + segment + " go back at " + nextOffset);
                 }
+                boolean followsUnreadBatch = position > 0 && scan.position() == position;
+                verifyOffsets(segment, scan, followsUnreadBatch ? batch.baseOffset() : nextOffset, endOffset);
                 nextOffset = batch.nextOffset();
                 if (nextOffset > endOffset) {
                     throw new DamagedSegmentException(
@@ -62,6 +66,20 @@ final class CheckedBatches {
             return true;
         } finally {
             segment.log().release();
+        }
+    }
+
+    /** The new segment gets new indexes, so afterwards nothing would show that a batch has moved within a gap. */
+    private static void verifyOffsets(Segment segment, BatchScan scan, long previousEnd, long endOffset)
+            throws IOException {
+        long successor = scan.peekBaseOffset();
+        var offsets = new OffsetRange(scan.batch().baseOffset(), scan.batch().nextOffset());
+        var room = new OffsetRange(previousEnd, successor < 0 ? endOffset : successor);
+        if (IndexedOffsets.difference(segment, scan.position(), offsets, room) != 0) {
+            segment.doubtOffsetIndex();
+            throw new DamagedSegmentException(
+                    segment,
+                    "The index of " + segment + " has another offset for the batch at " + offsets.baseOffset());
         }
     }
 

@@ -307,11 +307,12 @@ final class Cleaning {
             if (kept != null) {
                 context.throttle(kept.sizeBytes());
                 bytesWritten += kept.sizeBytes();
-                writer.append(kept, batch.lastOffset());
+                writer.append(kept, batch.baseOffset(), batch.lastOffset());
             }
             return true;
         });
-        writer.finish(newestOffsetMs(group));
+        long lastBase = group.get(group.size() - 1).baseOffset();
+        writer.finish(plan.view().extentAt(lastBase).endOffset(), newestOffsetMs(group));
     }
 
     /** If the new segment seemed older, retention would pass consumers that are within it. */

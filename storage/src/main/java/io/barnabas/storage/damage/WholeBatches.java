@@ -7,7 +7,8 @@ import java.util.List;
 
 import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.protocol.record.RecordBatch;
-import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.segment.IndexedOffsets;
+import io.barnabas.storage.segment.IndexedOffsets.OffsetRange;
 import io.barnabas.storage.segment.Segment;
 
 /**
@@ -25,6 +26,7 @@ public final class WholeBatches {
     private static final int CRC_AT = 17;
     private static final int CHECKED_FROM = 21;
     private static final int LAST_OFFSET_DELTA_AT = 23;
+    private static final int MAX_TIMESTAMP_AT = 35;
 
     private final Segment segment;
     private final long endOffset;
@@ -41,6 +43,8 @@ public final class WholeBatches {
     private long nextOffset;
     private int searches;
     private boolean hasEnded;
+    private boolean believesOffsetIndex;
+    private boolean restoresOffsets;
 
     /** Like the method of a file channel. */
     public interface Reads {
@@ -61,7 +65,11 @@ public final class WholeBatches {
      */
     public record Extent(Segment segment, long sizeBytes, long endOffset) {}
 
-    private record Header(int position, int endPosition, long baseOffset, long nextOffset, int epoch, long crc) {}
+    private record Header(int position, int endPosition, long baseOffset, long nextOffset, int epoch, long crc) {
+        Header movedBy(long offsets) {
+            return new Header(position, endPosition, baseOffset + offsets, nextOffset + offsets, epoch, crc);
+        }
+    }
 
     /** Begins at the start of the segment. The file has {@code fileBytes} now. */
     public WholeBatches(Extent extent, Reads reads, long fileBytes, EpochRule epochs) {
@@ -79,8 +87,23 @@ public final class WholeBatches {
         try {
             nextPosition = Math.min(segment.positionBefore(offset), file.sizeBytes());
         } catch (IOException e) {
-            ignoreIfDamage(e);
+            IndexedOffsets.ignoreIfDamage(e);
         }
+        return this;
+    }
+
+    /**
+     * Says whether a batch is damaged if only the offset index has another offset for it. The index may be what is damaged,
+     * so that is right only if another replica can send the batch. Otherwise the time index must agree.
+     */
+    public WholeBatches believingOffsetIndex(boolean believes) {
+        believesOffsetIndex = believes;
+        return this;
+    }
+
+    /** Gives a batch its offset back if both indexes have it, instead of passing the batch as damaged. */
+    public WholeBatches restoringOffsets() {
+        restoresOffsets = true;
         return this;
     }
 
@@ -88,8 +111,8 @@ public final class WholeBatches {
     public boolean next() throws IOException {
         int position = nextPosition;
         while (position < file.sizeBytes()) {
-            var header = headerAt(position);
-            if (header == null || !isIntact(header)) {
+            var header = restoresOffsets ? restored(headerAt(position)) : headerAt(position);
+            if (header == null || !isIntact(header) || isMoved(header)) {
                 position = nextStart(position, header);
             } else if (position > nextPosition && header.baseOffset == nextOffset && !hasNoGapBehind(header)) {
                 // The bad bytes have reached its base offset, which now is that of the batch before it.
@@ -157,6 +180,40 @@ public final class WholeBatches {
                 && (epochs.allows(header.epoch, header.baseOffset) || isRuleWrongAt(header));
     }
 
+    private boolean isMoved(Header header) throws IOException {
+        long difference = indexedDifference(header);
+        if (difference == 0) {
+            return false;
+        }
+        if (believesOffsetIndex || isInTimeIndex(header, difference)) {
+            return true;
+        }
+        segment.doubtOffsetIndex();
+        return false;
+    }
+
+    private Header restored(Header header) throws IOException {
+        long difference = header == null || header.nextOffset <= header.baseOffset ? 0 : indexedDifference(header);
+        return difference != 0 && isInTimeIndex(header, difference) ? header.movedBy(difference) : header;
+    }
+
+    private long indexedDifference(Header header) throws IOException {
+        boolean followsUnreadBatch = current == null && nextPosition > 0;
+        var room = new OffsetRange(
+                followsUnreadBatch ? header.baseOffset : nextOffset,
+                file.sizeBytes() - header.endPosition < Long.BYTES
+                        ? endOffset
+                        : file.slice(header.endPosition, Long.BYTES).getLong(0));
+        return IndexedOffsets.difference(
+                segment, header.position, new OffsetRange(header.baseOffset, header.nextOffset), room);
+    }
+
+    private boolean isInTimeIndex(Header header, long difference) throws IOException {
+        long maxTimestampMs =
+                file.slice(header.position + MAX_TIMESTAMP_AT, Long.BYTES).getLong(0);
+        return IndexedOffsets.isInTimeIndex(segment, maxTimestampMs, header.nextOffset - 1 + difference);
+    }
+
     private boolean hasValidChecksum(Header header) throws IOException {
         file.readAhead(header.position, header.endPosition);
         return file.checksum(header.position + CHECKED_FROM, header.endPosition) == header.crc;
@@ -222,7 +279,7 @@ public final class WholeBatches {
             }
             return indexed > position ? Math.min(indexed, file.sizeBytes()) : file.sizeBytes();
         } catch (IOException e) {
-            ignoreIfDamage(e);
+            IndexedOffsets.ignoreIfDamage(e);
             return file.sizeBytes();
         }
     }
@@ -230,13 +287,6 @@ public final class WholeBatches {
     private boolean hasOwnHeaderAt(int position) throws IOException {
         var header = headerAt(position);
         return header != null && segment.baseOffset() <= header.baseOffset && header.baseOffset < endOffset;
-    }
-
-    /** The index only gives hints. If the disk fails, the reads of the batches show it. */
-    private static void ignoreIfDamage(IOException failure) throws IOException {
-        if (DescriptorShortage.caused(failure)) {
-            throw failure;
-        }
     }
 
     public long baseOffset() {
@@ -265,7 +315,11 @@ public final class WholeBatches {
 
     /** The current batch, which is valid until the next call. */
     public RecordBatch batch() throws IOException {
-        return new RecordBatch().wrap(file.slice(current.position, current.endPosition - current.position), 0);
+        var bytes = file.slice(current.position, current.endPosition - current.position);
+        if (restoresOffsets && bytes.getLong(0) != current.baseOffset) {
+            bytes = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip().putLong(0, current.baseOffset);
+        }
+        return new RecordBatch().wrap(bytes, 0);
     }
 
     /** What was passed so far. After {@link #near}, a first range may begin too early. */

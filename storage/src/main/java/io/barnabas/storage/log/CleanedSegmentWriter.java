@@ -14,6 +14,7 @@ public final class CleanedSegmentWriter {
     private final LogDirectory directory;
     private final int indexIntervalBytes;
     private final ByteBuffer out;
+    private long nextOffset;
 
     /** @param out a buffer that nobody else uses meanwhile */
     public CleanedSegmentWriter(Segment cleaned, LogDirectory directory, int indexIntervalBytes, ByteBuffer out) {
@@ -21,16 +22,22 @@ public final class CleanedSegmentWriter {
         this.directory = directory;
         this.indexIntervalBytes = indexIntervalBytes;
         this.out = out.clear();
+        this.nextOffset = cleaned.baseOffset();
     }
 
-    public void append(ByteBuffer kept, long lastOffset) throws IOException {
-        append(StreamedBatch.of(kept), lastOffset);
-    }
-
-    public void append(StreamedBatch kept, long lastOffset) throws IOException {
+    /** Writes what stays of a batch, which keeps its range of offsets. */
+    public void append(StreamedBatch kept, long baseOffset, long lastOffset) throws IOException {
+        noteGapBefore(baseOffset);
+        nextOffset = lastOffset + 1;
         int position = Math.addExact(cleaned.sizeBytes(), out.position());
         cleaned.note(position, kept.sizeBytes(), lastOffset, kept.maxTimestamp(), indexIntervalBytes);
         kept.writeTo(this::put);
+    }
+
+    private void noteGapBefore(long offset) throws IOException {
+        if (offset > nextOffset) {
+            cleaned.noteGap();
+        }
     }
 
     private void put(ByteBuffer kept) throws IOException {
@@ -45,8 +52,13 @@ public final class CleanedSegmentWriter {
         }
     }
 
-    /** Makes the segment complete and durable, with a file of this date. */
-    public void finish(long modifiedMs) throws IOException {
+    /**
+     * Makes the segment complete and durable, with a file of this date.
+     *
+     * @param endOffset the base offset of the next segment
+     */
+    public void finish(long endOffset, long modifiedMs) throws IOException {
+        noteGapBefore(endOffset);
         writeOut();
         if (cleaned.sizeBytes() == 0) {
             cleaned.createFiles();

@@ -125,6 +125,9 @@ final class SegmentChain {
     void stage(RecordBatch batch, ByteBuffer bytes, int indexIntervalBytes) throws IOException {
         int position = stagedEnd();
         long lastOffset = batch.lastOffset();
+        if (batch.baseOffset() > nextOffset) {
+            active().noteGap();
+        }
         active().note(position, batch.sizeBytes(), lastOffset, batch.maxTimestamp(), indexIntervalBytes);
         tail = tail.add(lastOffset, position + batch.sizeBytes());
         staged.add(bytes);

@@ -155,6 +155,9 @@ final class SegmentRecovery implements AutoCloseable {
                 segment.transactionIndex().append(aborted);
             }
         }
+        if (nextBase != Long.MAX_VALUE && end.offset() < nextBase) {
+            segment.noteGap();
+        }
         segment.recovered(sizeBytes);
         return segment;
     }
@@ -191,6 +194,9 @@ final class SegmentRecovery implements AutoCloseable {
             var batch = scan.batch();
             // Only an index entry leads to a batch behind damage.
             boolean isBehindDamage = start.position() > 0 && scan.position() == start.position();
+            if (batch.baseOffset() > expected) {
+                segment.noteGap();
+            }
             segment.note(
                     scan.position(),
                     batch.sizeBytes(),

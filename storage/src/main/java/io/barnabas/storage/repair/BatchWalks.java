@@ -20,7 +20,8 @@ import io.barnabas.storage.segment.Segment;
 /**
  * Opens the segments of one log for {@link WholeBatches}.
  *
- * @param checksEpochs false for a log without other replicas. A wrong leader epoch harms only followers
+ * @param checksEpochs false for a log without other replicas. A wrong leader epoch harms only followers, and no
+ *     replica could send a batch that a damaged index accuses
  */
 public record BatchWalks(PartitionLog log, boolean checksEpochs) {
     /** A walk through one segment, which holds a lease of its file. */
@@ -48,7 +49,9 @@ public record BatchWalks(PartitionLog log, boolean checksEpochs) {
                         reads -> reads.open(file, log.directory().directReadBlocks()));
                 WholeBatches.Reads reads = direct.isPresent() ? direct.get()::read : channel::read;
                 return new Walk(
-                        new WholeBatches(extent, new SectorReads(reads, isBadSector), fileBytes, epochs), () -> {
+                        new WholeBatches(extent, new SectorReads(reads, isBadSector), fileBytes, epochs)
+                                .believingOffsetIndex(checksEpochs),
+                        () -> {
                             file.release();
                             if (direct.isPresent()) {
                                 direct.get().close();

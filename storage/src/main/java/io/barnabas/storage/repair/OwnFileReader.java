@@ -65,7 +65,9 @@ public final class OwnFileReader implements Closeable {
         if (batches == null || offset < passedOffset) {
             passedOffset = 0;
             batches = new WholeBatches(
-                    file, new SectorReads(channel::read, isBadSector), file.sizeBytes(), walks.epochsOfCopy());
+                            file, new SectorReads(channel::read, isBadSector), file.sizeBytes(), walks.epochsOfCopy())
+                    .believingOffsetIndex(walks.checksEpochs())
+                    .restoringOffsets();
             // Otherwise the index is that of another file.
             if (file.sizeBytes() == file.segment().sizeBytes()) {
                 batches.near(Math.max(file.segment().baseOffset(), offset - 1));

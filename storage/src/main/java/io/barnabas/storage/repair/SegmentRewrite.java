@@ -14,6 +14,7 @@ import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.EndTransactionMarker;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatches;
+import io.barnabas.protocol.record.StreamedBatch;
 import io.barnabas.storage.damage.DamagedRange;
 import io.barnabas.storage.damage.WholeBatches.Extent;
 import io.barnabas.storage.dir.PartitionDirectory;
@@ -283,7 +284,7 @@ public final class SegmentRewrite implements AutoCloseable {
             writer.writeOut();
             fillAborts(earlier);
             var old = extent.segment().log();
-            writer.finish(old.exists() ? Math.min(nowMs, old.lastModifiedMs()) : nowMs);
+            writer.finish(extent.endOffset(), old.exists() ? Math.min(nowMs, old.lastModifiedMs()) : nowMs);
             passed.setAside(view.localStartOffset());
             prepareStray();
         });
@@ -421,7 +422,7 @@ public final class SegmentRewrite implements AutoCloseable {
         if (repaired.sizeBytes() > Integer.MAX_VALUE - 2 * BUFFER_BYTES - batch.sizeBytes()) {
             throw new StorageException("The records do not fit into one segment until the others are compacted", null);
         }
-        writer.append(batch.bytes(), batch.lastOffset());
+        writer.append(StreamedBatch.of(batch.bytes()), batch.baseOffset(), batch.lastOffset());
         nextOffset = batch.nextOffset();
     }
 

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * needed. Only the owner of the log changes a segment. Any thread may read it, up to the end of its {@code LogView}.
  */
 public final class Segment {
+    /** The most that {@link #noteGap} adds to the indexes. */
+    public static final int GAP_INDEX_BYTES = 2 * (OffsetIndex.ENTRY_SIZE_BYTES + TimeIndex.ENTRY_SIZE_BYTES);
+
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
     private static final long UNKNOWN = Long.MIN_VALUE;
 
@@ -36,6 +39,11 @@ public final class Segment {
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean misfitTold;
     private int bytesSinceIndexEntry;
+    private boolean followsGap;
+    /** The position of the last batch; −1 unless it was noted since the segment was loaded or truncated. */
+    private int notedPosition = -1;
+
+    private long notedLastOffset;
     /** Whether the files were complete and durable when they were loaded, and are still the same. */
     private boolean asLoaded;
 
@@ -244,7 +252,9 @@ public final class Segment {
 
     /** Whether the last entries of both indexes match the batches. Check this before you append to the segment. */
     public boolean hasFittingIndexes() throws IOException {
-        if (offsetIndex.entries() > 0 && lastIndexedPosition() <= 0) {
+        // A batch behind a gap has an entry even at position 0. In a later entry, that position means lost bytes.
+        boolean hasOnlyFirstBatch = offsetIndex.entries() == 1 && offsetIndex.lastPosition() == 0 && sizeBytes() > 0;
+        if (offsetIndex.entries() > 0 && !hasOnlyFirstBatch && lastIndexedPosition() <= 0) {
             return false;
         }
         // Retention would otherwise open the files of every idle log again.
@@ -268,6 +278,11 @@ public final class Segment {
     /** Whether a read has found an index to be wrong. */
     public boolean hasWrongIndex() {
         return misfitTold;
+    }
+
+    /** Has the next check of the log find out whether the offset index or a batch is damaged. Thread-safe. */
+    public void doubtOffsetIndex() {
+        warnOfWrongIndex(offsetIndex.file());
     }
 
     private void warnOfWrongIndex(LeasedFile index) {
@@ -296,12 +311,30 @@ public final class Segment {
         if (batchMaxTimestampMs > maxTimestamp().timestampMs()) {
             maxTimestamp = new TimeIndex.Entry(batchMaxTimestampMs, lastOffset);
         }
-        if (bytesSinceIndexEntry > indexIntervalBytes) {
-            offsetIndex.append(lastOffset, position);
-            timeIndex.append(maxTimestamp.timestampMs(), maxTimestamp.offset());
+        notedPosition = position;
+        notedLastOffset = lastOffset;
+        if (followsGap || bytesSinceIndexEntry > indexIntervalBytes) {
+            indexNotedBatch();
             bytesSinceIndexEntry = 0;
+            followsGap = false;
         }
         bytesSinceIndexEntry += batchSizeBytes;
+    }
+
+    /**
+     * Gives index entries to the batches on both sides of a gap in the offsets, for {@link IndexedOffsets}. Only the log's
+     * owner may call this, before it notes the batch behind the gap.
+     */
+    public void noteGap() throws IOException {
+        if (notedPosition >= 0) {
+            indexNotedBatch();
+        }
+        followsGap = true;
+    }
+
+    private void indexNotedBatch() throws IOException {
+        offsetIndex.append(notedLastOffset, notedPosition);
+        timeIndex.append(maxTimestamp.timestampMs(), maxTimestamp.offset());
     }
 
     /**
@@ -529,6 +562,8 @@ public final class Segment {
             firstTimestampMs = UNKNOWN;
         }
         bytesSinceIndexEntry = 0;
+        followsGap = false;
+        notedPosition = -1;
         rereadMaxTimestamp();
         return cut;
     }

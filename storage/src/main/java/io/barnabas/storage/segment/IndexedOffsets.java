@@ -1,0 +1,71 @@
+package io.barnabas.storage.segment;
+
+import java.io.IOException;
+
+import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.index.TimeIndex;
+
+/**
+ * Compares the offsets of a batch with the indexes of its segment. No checksum covers a base offset, and next to a gap a
+ * changed one may not overlap another batch. So each batch next to a gap has an index entry ({@link Segment#noteGap}).
+ * Thread-safe.
+ */
+public final class IndexedOffsets {
+    private IndexedOffsets() {}
+
+    /**
+     * A range of offsets.
+     *
+     * @param endOffset the first offset behind the range
+     */
+    public record OffsetRange(long baseOffset, long endOffset) {}
+
+    /**
+     * By how much the offset index has a batch higher than its header does. Returns 0 if the batch has no entry, or if it
+     * could not have the offset of its entry. Kafka 3 writes such an entry for several batches.
+     *
+     * @param room the offsets between the batch's neighbours
+     */
+    public static long difference(Segment segment, int position, OffsetRange batch, OffsetRange room)
+            throws IOException {
+        if (batch.baseOffset == room.baseOffset && batch.endOffset == room.endOffset) {
+            return 0;
+        }
+        var index = segment.offsetIndex();
+        long last = batch.endOffset - 1;
+        try {
+            // A search by offset is answered from memory, and one by position is not.
+            boolean mayDiffer = index.positionBefore(last - 1) >= position
+                    || (index.positionBefore(last) != position && index.positionBefore(room.endOffset - 1) == position);
+            if (!mayDiffer || index.startAtOrAfterPosition(position) != position) {
+                return 0;
+            }
+            long difference = index.offsetAtOrAfterPosition(position) - last;
+            boolean fits = room.baseOffset <= batch.baseOffset + difference && last + difference < room.endOffset;
+            return fits ? difference : 0;
+        } catch (IOException e) {
+            ignoreIfDamage(e);
+            return 0;
+        }
+    }
+
+    /** Whether the time index has this last offset too. It has only batches that are newer than all before them. */
+    public static boolean isInTimeIndex(Segment segment, long maxTimestampMs, long lastOffset) throws IOException {
+        try {
+            return maxTimestampMs >= 0
+                    && segment.timeIndex()
+                            .floor(maxTimestampMs)
+                            .equals(new TimeIndex.Entry(maxTimestampMs, lastOffset));
+        } catch (IOException e) {
+            ignoreIfDamage(e);
+            return false;
+        }
+    }
+
+    /** An index that cannot be read has a check of its own. If the disk fails, the reads of the batches show it. */
+    public static void ignoreIfDamage(IOException failure) throws IOException {
+        if (DescriptorShortage.caused(failure)) {
+            throw failure;
+        }
+    }
+}
