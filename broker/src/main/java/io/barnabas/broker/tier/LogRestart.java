@@ -147,10 +147,7 @@ final class LogRestart {
 
     private void endDownload() throws IOException {
         var log = replica.log();
-        if (log.view().logEndOffset() < pointer.endOffset()) {
-            log.skipTo(pointer.endOffset(), nowMs());
-        }
-        new TieredStart(log).endDownload(nowMs());
+        new TieredStart(log).endDownload(pointer.endOffset(), pointer.lastEpoch(), nowMs());
         log.advanceHighWatermark(pointer.endOffset());
         log.advanceLogStart(pointer.startOffset());
     }

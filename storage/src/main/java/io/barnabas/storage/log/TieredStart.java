@@ -3,6 +3,7 @@ package io.barnabas.storage.log;
 import java.io.IOException;
 import java.util.List;
 
+import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.storage.epoch.EpochStart;
 import io.barnabas.storage.file.StorageException;
 
@@ -58,7 +59,24 @@ public final class TieredStart {
         return log.producers.continuesStore();
     }
 
-    public void endDownload(long nowMs) throws StorageException {
+    /**
+     * Makes the downloaded log durable. If compaction has removed the last uploaded batches, a batch without records takes
+     * the last offset. Followers could otherwise not reach the log end, and so not join the ISR.
+     *
+     * @param lastEpoch the leader epoch of the last uploaded offset
+     */
+    public void endDownload(long endOffset, int lastEpoch, long nowMs) throws StorageException {
+        if (owner.view().logEndOffset() < endOffset) {
+            var empty = new RecordBatchBuilder()
+                    .baseOffset(endOffset - 1)
+                    .partitionLeaderEpoch(lastEpoch)
+                    .build();
+            if (owner.append(empty, Integer.MAX_VALUE, AppendOrigin.REPLICATION, nowMs)
+                    instanceof AppendResult.Rejected rejected) {
+                throw new StorageException(
+                        "Cannot end the download of " + log.partition() + ": " + rejected.message(), null);
+            }
+        }
         // After a power loss, a gap in a compacted log would not show that records are missing.
         owner.flush(nowMs);
         forgetStore("end the download of");
