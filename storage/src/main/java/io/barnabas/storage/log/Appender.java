@@ -13,7 +13,7 @@ import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.producer.ProducerCheck;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.runtime.Clock;
-import io.barnabas.storage.segment.Segment;
+import io.barnabas.storage.segment.IndexedOffsets;
 
 /**
  * Stages batches for a log: checks the rules for records and producers, assigns the leader epoch, and rolls the segment
@@ -149,7 +149,7 @@ final class Appender {
         }
         int sizeBytes = storable.remaining();
         // Without gaps, the index entries need less than 1/64 of the batch's size.
-        int indexBytes = sizeBytes / 64 + (batch.baseOffset() > chain.nextOffset() ? Segment.GAP_INDEX_BYTES : 0);
+        int indexBytes = sizeBytes / 64 + (batch.baseOffset() > chain.nextOffset() ? IndexedOffsets.BYTES_PER_GAP : 0);
         unwrittenBytes += sizeBytes + indexBytes + (chain.isAtStartOfSegment() ? NEW_SEGMENT_BYTES : 0);
         if (config.durability() == Durability.FSYNC) {
             unjournaled.add(storable.duplicate());

@@ -15,6 +15,8 @@ public final class CleanedSegmentWriter {
     private final int indexIntervalBytes;
     private final ByteBuffer out;
     private long nextOffset;
+    /** Where the last batch begins; −1 before the first. */
+    private int lastPosition = -1;
 
     /** @param out a buffer that nobody else uses meanwhile */
     public CleanedSegmentWriter(Segment cleaned, LogDirectory directory, int indexIntervalBytes, ByteBuffer out) {
@@ -27,16 +29,19 @@ public final class CleanedSegmentWriter {
 
     /** Writes what stays of a batch, which keeps its range of offsets. */
     public void append(StreamedBatch kept, long baseOffset, long lastOffset) throws IOException {
-        noteGapBefore(baseOffset);
+        indexBeforeGap(baseOffset);
+        lastPosition = Math.addExact(cleaned.sizeBytes(), out.position());
+        cleaned.note(lastPosition, kept.sizeBytes(), lastOffset, kept.maxTimestamp(), indexIntervalBytes);
+        if (baseOffset > nextOffset) {
+            cleaned.index(lastPosition, lastOffset);
+        }
         nextOffset = lastOffset + 1;
-        int position = Math.addExact(cleaned.sizeBytes(), out.position());
-        cleaned.note(position, kept.sizeBytes(), lastOffset, kept.maxTimestamp(), indexIntervalBytes);
         kept.writeTo(this::put);
     }
 
-    private void noteGapBefore(long offset) throws IOException {
-        if (offset > nextOffset) {
-            cleaned.noteGap();
+    private void indexBeforeGap(long offset) throws IOException {
+        if (offset > nextOffset && lastPosition >= 0) {
+            cleaned.index(lastPosition, nextOffset - 1);
         }
     }
 
@@ -58,7 +63,7 @@ public final class CleanedSegmentWriter {
      * @param endOffset the base offset of the next segment
      */
     public void finish(long endOffset, long modifiedMs) throws IOException {
-        noteGapBefore(endOffset);
+        indexBeforeGap(endOffset);
         writeOut();
         if (cleaned.sizeBytes() == 0) {
             cleaned.createFiles();

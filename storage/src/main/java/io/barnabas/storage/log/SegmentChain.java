@@ -125,10 +125,15 @@ final class SegmentChain {
     void stage(RecordBatch batch, ByteBuffer bytes, int indexIntervalBytes) throws IOException {
         int position = stagedEnd();
         long lastOffset = batch.lastOffset();
-        if (batch.baseOffset() > nextOffset) {
-            active().noteGap();
+        boolean followsGap = batch.baseOffset() > nextOffset;
+        var beforeGap = followsGap ? tail.find(tail.count(), nextOffset - 1) : null;
+        if (beforeGap != null) {
+            active().index(beforeGap.position(), nextOffset - 1);
         }
         active().note(position, batch.sizeBytes(), lastOffset, batch.maxTimestamp(), indexIntervalBytes);
+        if (followsGap) {
+            active().index(position, lastOffset);
+        }
         tail = tail.add(lastOffset, position + batch.sizeBytes());
         staged.add(bytes);
         nextOffset = lastOffset + 1;

@@ -48,6 +48,11 @@ final class SegmentRecovery implements AutoCloseable {
     private int sizeBytes;
     private Place end;
 
+    /** Where the last intact batch begins; −1 before the first. */
+    private int lastPosition = -1;
+
+    private long lastOffset;
+
     /** Where the log goes on behind the current flaw; empty if the file just ends. */
     private Optional<Place> behindFlaw = Optional.empty();
 
@@ -156,7 +161,7 @@ final class SegmentRecovery implements AutoCloseable {
             }
         }
         if (nextBase != Long.MAX_VALUE && end.offset() < nextBase) {
-            segment.noteGap();
+            indexLastBatch();
         }
         segment.recovered(sizeBytes);
         return segment;
@@ -194,8 +199,9 @@ final class SegmentRecovery implements AutoCloseable {
             var batch = scan.batch();
             // Only an index entry leads to a batch behind damage.
             boolean isBehindDamage = start.position() > 0 && scan.position() == start.position();
-            if (batch.baseOffset() > expected) {
-                segment.noteGap();
+            boolean followsGap = batch.baseOffset() > expected;
+            if (followsGap) {
+                indexLastBatch();
             }
             segment.note(
                     scan.position(),
@@ -203,6 +209,11 @@ final class SegmentRecovery implements AutoCloseable {
                     batch.lastOffset(),
                     batch.maxTimestamp(),
                     isBehindDamage ? -1 : log.indexIntervalBytes());
+            lastPosition = scan.position();
+            lastOffset = batch.lastOffset();
+            if (followsGap) {
+                indexLastBatch();
+            }
             epochs.add(batch.partitionLeaderEpoch(), batch.baseOffset());
             expected = batch.nextOffset();
             if (scan.position() - reported >= REPORTED_BYTES) {
@@ -212,6 +223,12 @@ final class SegmentRecovery implements AutoCloseable {
         }
         log.scannedBytes().accept(scan.position() - reported);
         return new Place(scan.position(), expected);
+    }
+
+    private void indexLastBatch() throws IOException {
+        if (lastPosition >= 0) {
+            segment.index(lastPosition, lastOffset);
+        }
     }
 
     /** The last batch has no successor that shows a raised base offset, but the flushed offset may tell where it ended. */

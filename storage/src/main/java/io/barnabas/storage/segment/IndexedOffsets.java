@@ -3,14 +3,18 @@ package io.barnabas.storage.segment;
 import java.io.IOException;
 
 import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.index.OffsetIndex;
 import io.barnabas.storage.index.TimeIndex;
 
 /**
  * Compares the offsets of a batch with the indexes of its segment. No checksum covers a base offset, and next to a gap a
- * changed one may not overlap another batch. So each batch next to a gap has an index entry ({@link Segment#noteGap}).
+ * changed one may not overlap another batch. So those who write a segment index each batch next to a gap.
  * Thread-safe.
  */
 public final class IndexedOffsets {
+    /** The most that one gap adds to the indexes. */
+    public static final int BYTES_PER_GAP = 2 * (OffsetIndex.ENTRY_SIZE_BYTES + TimeIndex.ENTRY_SIZE_BYTES);
+
     private IndexedOffsets() {}
 
     /**

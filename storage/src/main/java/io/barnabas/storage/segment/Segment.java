@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
  * needed. Only the owner of the log changes a segment. Any thread may read it, up to the end of its {@code LogView}.
  */
 public final class Segment {
-    /** The most that {@link #noteGap} adds to the indexes. */
-    public static final int GAP_INDEX_BYTES = 2 * (OffsetIndex.ENTRY_SIZE_BYTES + TimeIndex.ENTRY_SIZE_BYTES);
-
     private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
     private static final long UNKNOWN = Long.MIN_VALUE;
 
@@ -39,11 +36,6 @@ public final class Segment {
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean misfitTold;
     private int bytesSinceIndexEntry;
-    private boolean followsGap;
-    /** The position of the last batch; −1 unless it was noted since the segment was loaded or truncated. */
-    private int notedPosition = -1;
-
-    private long notedLastOffset;
     /** Whether the files were complete and durable when they were loaded, and are still the same. */
     private boolean asLoaded;
 
@@ -311,29 +303,16 @@ public final class Segment {
         if (batchMaxTimestampMs > maxTimestamp().timestampMs()) {
             maxTimestamp = new TimeIndex.Entry(batchMaxTimestampMs, lastOffset);
         }
-        notedPosition = position;
-        notedLastOffset = lastOffset;
-        if (followsGap || bytesSinceIndexEntry > indexIntervalBytes) {
-            indexNotedBatch();
+        if (bytesSinceIndexEntry > indexIntervalBytes) {
+            index(position, lastOffset);
             bytesSinceIndexEntry = 0;
-            followsGap = false;
         }
         bytesSinceIndexEntry += batchSizeBytes;
     }
 
-    /**
-     * Gives index entries to the batches on both sides of a gap in the offsets, for {@link IndexedOffsets}. Only the log's
-     * owner may call this, before it notes the batch behind the gap.
-     */
-    public void noteGap() throws IOException {
-        if (notedPosition >= 0) {
-            indexNotedBatch();
-        }
-        followsGap = true;
-    }
-
-    private void indexNotedBatch() throws IOException {
-        offsetIndex.append(notedLastOffset, notedPosition);
+    /** Gives the batch that was noted last its index entries, unless it has them. Only the log's owner may call this. */
+    public void index(int position, long lastOffset) throws IOException {
+        offsetIndex.append(lastOffset, position);
         timeIndex.append(maxTimestamp.timestampMs(), maxTimestamp.offset());
     }
 
@@ -562,8 +541,6 @@ public final class Segment {
             firstTimestampMs = UNKNOWN;
         }
         bytesSinceIndexEntry = 0;
-        followsGap = false;
-        notedPosition = -1;
         rereadMaxTimestamp();
         return cut;
     }

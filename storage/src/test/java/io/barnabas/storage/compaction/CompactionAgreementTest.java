@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -16,6 +18,8 @@ import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.Throttle;
+import io.barnabas.storage.index.OffsetIndex;
+import io.barnabas.storage.index.TimeIndex;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Batches;
@@ -23,6 +27,7 @@ import io.barnabas.storage.log.KafkaLogs;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.segment.SegmentNames;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StoredLogs;
 import org.apache.kafka.common.compress.Compression;
@@ -44,7 +49,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Writes the same random batches to Apache Kafka's log and to ours, and compacts both repeatedly. Both must choose the
- * same segments and leave the same bytes in all files.
+ * same segments and leave the same bytes in all files, except that our indexes also have the batches next to a gap.
  *
  * <p>Run more seeds with {@code -Dseeds=N}, a single one with {@code -Dseed=N}.
  */
@@ -329,18 +334,71 @@ class CompactionAgreementTest {
 
         @Override
         public void close() throws Exception {
+            var view = log.view();
             store.close();
             theirs.close();
             kafka.close();
             var theirFiles = files(kafkas.resolve("topic-0"), "log|index|timeindex|txnindex");
             var ourFiles = files(ours.resolve("topic-0"), "log|index|timeindex|txnindex");
             var different = new ArrayList<String>();
+            for (var segment : view.segments()) {
+                addGapEntries(
+                        theirFiles,
+                        segment.baseOffset(),
+                        view.extentAt(segment.baseOffset()).endOffset());
+            }
             theirFiles.forEach((name, bytes) -> {
                 if (!KafkaLogs.isSameFile(name, bytes, ourFiles.get(name))) {
                     different.add(name);
                 }
             });
             assertEquals(List.of(), different);
+        }
+
+        /** Adds the entries of decision 27 to the indexes that Kafka has written for a segment. */
+        private static void addGapEntries(Map<String, byte[]> files, long baseOffset, long endOffset) {
+            var batches = ByteBuffer.wrap(files.get(SegmentNames.name(baseOffset, SegmentNames.LOG)));
+            var offsets = new ArrayList<ByteBuffer>();
+            var times = new ArrayList<ByteBuffer>();
+            var newest = ByteBuffer.allocate(TimeIndex.ENTRY_SIZE_BYTES);
+            long previousEnd = baseOffset;
+            for (int position = 0; position < batches.limit(); ) {
+                var batch = new RecordBatch().wrap(batches, position);
+                int next = position + batch.sizeBytes();
+                int relative = (int) (batch.lastOffset() - baseOffset);
+                if (batch.maxTimestamp() > newest.getLong(0)) {
+                    newest = ByteBuffer.allocate(TimeIndex.ENTRY_SIZE_BYTES)
+                            .putLong(0, batch.maxTimestamp())
+                            .putInt(Long.BYTES, relative);
+                }
+                long nextBase = next < batches.limit() ? batches.getLong(next) : endOffset;
+                if (previousEnd < batch.baseOffset() || batch.nextOffset() < nextBase) {
+                    offsets.add(ByteBuffer.allocate(OffsetIndex.ENTRY_SIZE_BYTES)
+                            .putInt(0, relative)
+                            .putInt(Integer.BYTES, position));
+                    times.add(newest);
+                }
+                previousEnd = batch.nextOffset();
+                position = next;
+            }
+            files.compute(SegmentNames.name(baseOffset, SegmentNames.INDEX), (name, bytes) -> merged(bytes, offsets));
+            files.compute(
+                    SegmentNames.name(baseOffset, SegmentNames.TIME_INDEX), (name, bytes) -> merged(bytes, times));
+        }
+
+        private static byte[] merged(byte[] index, List<ByteBuffer> added) {
+            if (added.isEmpty()) {
+                return index;
+            }
+            int entryBytes = added.get(0).capacity();
+            var entries = new TreeSet<ByteBuffer>((one, other) -> Arrays.compareUnsigned(one.array(), other.array()));
+            entries.addAll(added);
+            for (int at = 0; at < index.length; at += entryBytes) {
+                entries.add(ByteBuffer.wrap(Arrays.copyOfRange(index, at, at + entryBytes)));
+            }
+            var all = ByteBuffer.allocate(entries.size() * entryBytes);
+            entries.forEach(entry -> all.put(entry.array()));
+            return all.array();
         }
     }
 }
