@@ -80,7 +80,29 @@ class DeadLetterWaitTest {
         assertFalse(log.lines("without a dead letter").isEmpty());
     }
 
+    /** The letter has the time of the broker that writes it, and another broker judges that. */
+    @Test
+    void aRefusedTimestampCostsNoLetter() {
+        startGroup(1);
+        cluster.network().clocks().leap(1, 30_000);
+
+        run(new IdempotentProducer(cluster, "producer", target, 300));
+        script.pass(60_000);
+        assertFalse(log.lines("INVALID_TIMESTAMP").isEmpty());
+        cluster.network().clocks().endLeap();
+
+        assertAllLettersArrive();
+    }
+
     private void rejectDuringOutage(int replicas) {
+        startGroup(replicas);
+        script.node(3).crash(Crash.KILL);
+        // The member rejects few records, by chance.
+        run(new IdempotentProducer(cluster, "producer", target, 300));
+        script.pass(OUTAGE_MINUTES * 60_000L);
+    }
+
+    private void startGroup(int replicas) {
         logger.setLevel(Level.WARNING);
         createLetterTopic(List.of(3, 2).subList(0, replicas));
         run(new ShareGroupCreator(cluster, SharedTopic.groupOf("topic"), LOCK_MS, () -> {})
@@ -90,15 +112,12 @@ class DeadLetterWaitTest {
         shared = new SharedTopic(cluster, List.of(target), LOCK_MS);
         ShareMember.start(cluster, "sharer", shared, 0);
         run(new ShareLagAudit(cluster, shared));
-
-        script.node(3).crash(Crash.KILL);
-        // The member rejects few records, by chance.
-        run(new IdempotentProducer(cluster, "producer", target, 300));
-        script.pass(OUTAGE_MINUTES * 60_000L);
     }
 
     private void assertAllLettersArrive() {
-        script.node(3).start();
+        if (!script.node(3).isUp()) {
+            script.node(3).start();
+        }
         run(new Reader(cluster, "audit", target, true));
         run(new ShareLagAudit(cluster, shared));
         var letters = new DeadLetterTopic(cluster);
@@ -112,7 +131,9 @@ class DeadLetterWaitTest {
                 .numPartitions(-1)
                 .replicationFactor((short) -1)
                 .assignments(List.of(new CreateTopicsRequest.CreatableReplicaAssignment().brokerIds(replicas)));
-        for (var configs : List.of(DeadLetterTopic.CONFIGS, Map.of("min.insync.replicas", "" + replicas.size()))) {
+        for (var configs : List.of(
+                DeadLetterTopic.CONFIGS,
+                Map.of("min.insync.replicas", "" + replicas.size(), "message.timestamp.after.max.ms", "10000"))) {
             configs.forEach((name, value) -> topic.configs()
                     .add(new CreateTopicsRequest.CreatableTopicConfig()
                             .name(name)

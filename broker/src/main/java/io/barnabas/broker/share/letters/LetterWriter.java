@@ -94,6 +94,11 @@ public final class LetterWriter implements DeadLetters {
         return delivery.done;
     }
 
+    /** Each attempt has this broker's time, so a refused timestamp passes when the wrong clock is set. */
+    private static boolean mayPass(ErrorCode error) {
+        return ErrorCategories.isTemporary(error) || error == ErrorCode.INVALID_TIMESTAMP;
+    }
+
     /** Receives every change of the metadata. */
     public void apply(MetadataChange change) {
         if (!change.configs(ResourceType.GROUP).isEmpty()) {
@@ -174,7 +179,7 @@ public final class LetterWriter implements DeadLetters {
                             written(batch);
                         } else {
                             counts.failed(key.groupId());
-                            failed(to.partition() + " answered " + error, ErrorCategories.isTemporary(error));
+                            failed(to.partition() + " answered " + error, mayPass(error));
                         }
                     });
         }
