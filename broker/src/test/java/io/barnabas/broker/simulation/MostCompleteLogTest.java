@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.barnabas.broker.simulation.machines.Crash;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.message.ElectLeadersRequest;
+import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.dir.PartitionDirectory;
 import io.barnabas.storage.segment.SegmentNames;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,27 @@ class MostCompleteLogTest {
         assertEquals(
                 knowsItsHighWatermark ? 1 : 0,
                 script.replica(1).log().directory().truncatedCommittedRecords().sum());
+    }
+
+    /** With unclean elections, a cancellation may leave only replicas that are down. */
+    @Test
+    void aReplicaThatIsRemovedWhileNobodyLeadsKeepsItsRecordsAsAStrayLog() throws IOException {
+        script = new ScriptedCluster(1, 1, Map.of("unclean.leader.election.enable", "true"));
+        script.createTopic(3);
+        script.write("first");
+        script.moveController(2);
+        script.cluster().quorum().holdBack(1, 600_000);
+        script.beginReassignment(List.of(3, 2, 1));
+        script.await("node 2 is in sync", () -> script.partition().isr().contains(2));
+        script.node(3).crash(Crash.KILL);
+        script.awaitLeader(2);
+        var directory = script.replica(2).log().directory();
+
+        script.beginReassignment(null);
+        script.await("node 2 has no replica", () -> script.replica(2) == null);
+        script.pass(1_000);
+
+        assertTrue(strayBytes(directory).contains("first"));
     }
 
     @Test
@@ -246,7 +268,10 @@ class MostCompleteLogTest {
     }
 
     private String strayBytes(int node) throws IOException {
-        var directory = script.replica(node).log().directory();
+        return strayBytes(script.replica(node).log().directory());
+    }
+
+    private static String strayBytes(LogDirectory directory) throws IOException {
         var bytes = new StringBuilder();
         for (var name : directory.disk().list(directory.path())) {
             if (name.endsWith(PartitionDirectory.STRAY_SUFFIX)) {

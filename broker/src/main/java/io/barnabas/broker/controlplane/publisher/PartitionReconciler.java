@@ -122,6 +122,15 @@ public final class PartitionReconciler {
         }
     }
 
+    /** Without a leader, no replica is known to have its records still, so this log may be the best one. */
+    private void removeReassigned(MetadataChange change, TopicImage topic, PartitionImage partition) {
+        if (partition.leader() == PartitionImage.NO_LEADER) {
+            partitions.putAside(new TopicPartition(topic.name(), partition.partition()));
+        } else {
+            remove(change, topic, partition, "it was reassigned to other brokers");
+        }
+    }
+
     private void follow(MetadataChange change, TopicImage topic) {
         var known = change.before().topics().byId(topic.id());
         var settings = settings(change.after(), topic.name());
@@ -144,7 +153,7 @@ public final class PartitionReconciler {
                         minInsyncReplicas(settings, partition),
                         tier(change.after(), topic, partition, settings));
             } else if (before != null && isHere(before)) {
-                remove(change, topic, partition, "it was reassigned to other brokers");
+                removeReassigned(change, topic, partition);
             }
         }
     }
