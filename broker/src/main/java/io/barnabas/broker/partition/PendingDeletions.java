@@ -1,8 +1,9 @@
 package io.barnabas.broker.partition;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.protocol.ErrorCode;
 
@@ -11,20 +12,20 @@ import io.barnabas.protocol.ErrorCode;
  * partition's worker, except for {@link #exist}.
  */
 final class PendingDeletions {
-    private final List<Deletion> deletions = new ArrayList<>(0);
-    private volatile boolean exist;
+    /** Replaced at each change, so that an idle partition needs no list of its own. */
+    private volatile List<Deletion> deletions = List.of();
 
     /** Whether any request waits. Any thread. */
     boolean exist() {
-        return exist;
+        return !deletions.isEmpty();
     }
 
     /** @param offset the new start of the log */
     void add(long offset, CompletableFuture<ErrorCode> done) {
         // A caller that stops waiting completes its stage itself.
-        deletions.removeIf(earlier -> earlier.done.isDone());
-        deletions.add(new Deletion(offset, done));
-        exist = true;
+        var waiting = deletions.stream().filter(earlier -> !earlier.done.isDone());
+        deletions =
+                Stream.concat(waiting, Stream.of(new Deletion(offset, done))).toList();
     }
 
     /**
@@ -34,13 +35,14 @@ final class PendingDeletions {
      * @param lowWatermark the lowest log start offset of all live replicas
      */
     void complete(boolean leads, long lowWatermark) {
-        for (var deletion : List.copyOf(deletions)) {
-            if (!leads || lowWatermark >= deletion.offset) {
-                deletions.remove(deletion);
-                deletion.done.complete(leads ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER);
-            }
+        if (!exist()) {
+            return;
         }
-        exist = !deletions.isEmpty();
+        var byEnded = deletions.stream()
+                .collect(Collectors.partitioningBy(deletion -> !leads || lowWatermark >= deletion.offset));
+        deletions = List.copyOf(byEnded.get(false));
+        var outcome = leads ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+        byEnded.get(true).forEach(deletion -> deletion.done.complete(outcome));
     }
 
     private record Deletion(long offset, CompletableFuture<ErrorCode> done) {}
