@@ -113,6 +113,23 @@ class MostCompleteLogTest {
         assertTrue(strayBytes(directory).contains("first"));
     }
 
+    /** The old log may have values whose tombstones the others have removed in the meantime. */
+    @Test
+    void aReplicaThatIsRemovedAndAddedBeforeItsBrokerIsFencedBeginsEmpty() throws IOException {
+        begin(1, 1, 2, 3);
+        script.moveController(1);
+        script.node(3).crash(Crash.POWER_LOSS);
+        script.reassign(1, 2);
+        script.beginReassignment(List.of(1, 2, 3));
+        assertFalse(script.broker(3).fenced());
+
+        script.bringBack(3);
+        script.awaitAllInSync();
+
+        assertTrue(strayBytes(3).contains("first"));
+        assertEquals(List.of("first"), script.records(3));
+    }
+
     @Test
     void anOrdinaryFailoverLeavesNoStrayLog() throws IOException {
         begin(1, 1, 2);

@@ -72,10 +72,14 @@ record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> 
 
     /**
      * A broker that is away may still have a log from an earlier assignment, which lacks tombstones that the others have
-     * removed since. The replica counts as lost until the broker has reported the directory of a new log.
+     * removed since. The replica counts as lost until the broker has reported the directory of a new log. A broker that is
+     * not fenced yet may be away too, so it must report even its only directory.
      */
     private static Uuid directoryOfAddedReplica(BrokerImage broker) {
-        return broker == null || broker.fenced() ? DirectoryIds.LOST : broker.directoryOfNewReplica();
+        if (broker == null || broker.fenced()) {
+            return DirectoryIds.LOST;
+        }
+        return broker.directories().isEmpty() ? DirectoryIds.MIGRATING : DirectoryIds.UNASSIGNED;
     }
 
     private static List<Integer> without(List<Integer> replicas, List<Integer> others) {

@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -144,8 +145,9 @@ class ReassignmentsDeciderTest {
         assertFalse(partition().isReassigning());
         assertEquals(List.of(4, 3), partition().replicas());
         assertEquals(
-                List.of(Deciders.directory(4), Deciders.directory(3)),
-                partition().directories());
+                List.of(DirectoryIds.UNASSIGNED, DirectoryIds.UNASSIGNED),
+                partition().directories(),
+                "the brokers report where their new logs are");
         assertEquals(Set.of(3, 4), Set.copyOf(partition().isr()));
         assertEquals(4, partition().leader());
         assertEquals(epoch + 1, partition().leaderEpoch());

@@ -159,13 +159,23 @@ public final class PartitionReconciler {
     }
 
     /**
-     * Whether a reassignment has added this broker's replica. If the broker was away then, it has not seen that, and the
-     * controller has marked the replica as lost.
+     * Whether a reassignment has added this broker's replica. If the broker was away then, it has not seen that, and so
+     * has not reported the directory of a new log.
      *
      * @param before null if this process does not know the partition yet
      */
     private boolean isNewlyAdded(PartitionImage before, PartitionImage now) {
-        return before == null ? isLost(now) : !isHere(before) || (isLost(now) && !isLost(before));
+        return before == null ? awaitsNewLog(now) : !isHere(before) || (awaitsNewLog(now) && !awaitsNewLog(before));
+    }
+
+    private boolean awaitsNewLog(PartitionImage partition) {
+        // A new log may get in sync before its report arrives.
+        boolean isUnreported = partition.addingReplicas().contains(brokerId)
+                && partition.directoryOf(brokerId).equals(DirectoryIds.UNASSIGNED)
+                && !partition.isr().contains(brokerId)
+                && !partition.elr().contains(brokerId)
+                && !partition.lastKnownElr().contains(brokerId);
+        return isUnreported || isLost(partition);
     }
 
     private boolean isLost(PartitionImage partition) {
