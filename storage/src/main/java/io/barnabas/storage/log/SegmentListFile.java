@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 
+import io.barnabas.protocol.damage.DamageCause;
 import io.barnabas.storage.damage.DowngradeBar;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.damage.SegmentList.ListedSegment;
+import io.barnabas.storage.damage.SegmentList.RollNote;
 import io.barnabas.storage.file.DescriptorShortage;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.ForceFailedException;
@@ -126,10 +128,25 @@ final class SegmentListFile {
         }
         var disk = log.context.disk();
         if (!tryToWrite(new SegmentList(kept, now.damage(), now.beforeDamage(), log.compactionReach))) {
+            noteShortSegments(first, endOffset);
             // This needs no space, and a deletion is what frees some.
             disk.delete(log.context.path().resolve(SegmentList.SEAL));
             disk.forceDirectory(log.context.path());
             mayBeSealed = false;
+        }
+    }
+
+    /** The file may not have their damage yet. Without its seal, only a note tells them from compacted segments. */
+    private void noteShortSegments(long changedOffset, long changedEndOffset) throws IOException {
+        for (var range : log.view.damage().ranges()) {
+            long base = range.segmentOffset();
+            boolean isShort = range.cause() == DamageCause.MISSING_FILE || range.cause() == DamageCause.CUT_SHORT;
+            if (isShort && !range.isEmpty() && (base < changedOffset || base >= changedEndOffset)) {
+                var whole = log.beforeDamage.get(base);
+                long leastBytes = log.view.extentAt(base).sizeBytes() + 1;
+                unlisted.ensure(
+                        new RollNote(base, whole != null && whole.sizeBytes() > 0 ? whole.sizeBytes() : leastBytes));
+            }
         }
     }
 

@@ -36,14 +36,25 @@ final class UnlistedSegments {
         }
     }
 
-    private synchronized void write(RollNote note) {
+    private void write(RollNote note) {
+        try {
+            ensure(note);
+        } catch (IOException e) {
+            LOG.debug("Cannot write {} of {}", note, context.partition(), e);
+        }
+    }
+
+    /** Writes a note. A disk without room even for an empty file is no failure, because a deletion may wait for this. */
+    synchronized void ensure(RollNote note) throws IOException {
         if (!notes.contains(note)) {
             notes.add(note);
         }
         try {
             context.disk().write(context.path().resolve(note.fileName()), new byte[0]);
         } catch (IOException e) {
-            LOG.debug("Cannot write {} of {}", note, context.partition(), e);
+            if (!context.directory().reserve().caused(e)) {
+                throw e;
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import io.barnabas.storage.checkpoint.PartitionMetadataFile;
 import io.barnabas.storage.damage.SegmentList;
 import io.barnabas.storage.dir.RunEnding;
 import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.DamagedSegments;
 import io.barnabas.storage.log.LogConfig;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** No start deletes an intact batch of a log. */
@@ -445,6 +447,35 @@ class IntactBatchesAtStartTest extends InjuredLogFixture {
         log = StoredLogs.log(store, 0);
 
         assertEquals(state, state());
+    }
+
+    /** An empty segment is normal in a compacted log, so only the list showed that this one stands in for a missing one. */
+    @Test
+    void aListThatCannotBeWrittenDoesNotTakeTheKnowledgeOfDamageWithIt() throws IOException {
+        for (long end : List.of(2L, 4L)) {
+            append(2);
+            log.skipTo(end, NOW);
+        }
+        append(2);
+        flush();
+        log.listSegments();
+        end(RunEnding.PROCESS_ENDED);
+        disk.lose(file(2));
+        openCompacted();
+
+        disk.failWhen((operation, path) -> path.toString().endsWith(SegmentList.FILE + ".tmp"));
+        assertThrows(StorageException.class, () -> log.truncateTo(5, NOW));
+        disk.failWhen((operation, path) -> false);
+        end(RunEnding.UNKNOWN);
+        openCompacted();
+
+        assertEquals("end 5, holes [2..4], aside []", state());
+    }
+
+    private void openCompacted() {
+        store = LogStore.open(
+                StoredLogs.builder(PLAIN, DATA).compacted(topic -> true).build(), disk, () -> NOW);
+        log = StoredLogs.log(store, 0);
     }
 
     @Test
