@@ -32,7 +32,7 @@ public final class ClusterClock implements Clock {
      * An offset is a time of day minus the steady time, and changes only if a clock leaps.
      *
      * @param offsetMs the agreed one, or else the highest of the other nodes
-     * @param lowestMs the lowest offset of the other nodes, if none is agreed
+     * @param lowestMs the lowest offset of all nodes in the last round, if none is agreed
      */
     private record Verdict(Basis basis, long offsetMs, long lowestMs) {
         Verdict(Basis basis, long offsetMs) {
@@ -142,9 +142,10 @@ public final class ClusterClock implements Clock {
         }
     }
 
-    private static Verdict undecided(List<Reading> others) {
+    /** This machine's clock may leap before the next round, and must then not confirm the wrong one of another node. */
+    private Verdict undecided(List<Reading> others) {
         var offsets = others.stream().mapToLong(Reading::machineMs).summaryStatistics();
-        return new Verdict(Basis.UNDECIDED, offsets.getMax(), offsets.getMin());
+        return new Verdict(Basis.UNDECIDED, offsets.getMax(), Math.min(offsets.getMin(), ownOffsetMs()));
     }
 
     private long ownOffsetMs() {

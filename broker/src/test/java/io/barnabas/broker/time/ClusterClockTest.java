@@ -44,6 +44,16 @@ class ClusterClockTest {
         assertEquals(TRUE_MS, clock.expiryMs());
     }
 
+    /** The other node's clock may have been corrected since it was read. */
+    @Test
+    void aLeapDoesNotConfirmAnEarlierAnswer() {
+        clock.compare(readings(WRONG_MS));
+
+        machineMs = WRONG_MS;
+
+        assertEquals(TRUE_MS, clock.expiryMs());
+    }
+
     @Test
     void theLastAgreementWinsATie() {
         clock.compare(readings(TRUE_MS, TRUE_MS));
