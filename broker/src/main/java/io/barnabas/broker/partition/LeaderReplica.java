@@ -94,7 +94,7 @@ final class LeaderReplica {
         return result;
     }
 
-    /** A new leader may have the missing batches. The producer would reset its sequence numbers, and write duplicates. */
+    /** Only an unfenced leader may answer OUT_OF_ORDER_SEQUENCE_NUMBER, which can make a producer write duplicates. */
     private boolean mayLackEarlierBatches(AppendResult result) {
         return result instanceof AppendResult.Rejected rejected
                 && rejected.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER

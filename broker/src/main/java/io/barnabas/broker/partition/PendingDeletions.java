@@ -12,7 +12,7 @@ import io.barnabas.protocol.ErrorCode;
  * partition's worker, except for {@link #exist}.
  */
 final class PendingDeletions {
-    /** Replaced at each change, so that an idle partition needs no list of its own. */
+    /** Immutable, so that all idle partitions share one empty list. */
     private volatile List<Deletion> deletions = List.of();
 
     /** Whether any request waits. Any thread. */

@@ -142,7 +142,7 @@ public final class ClusterClock implements Clock {
         }
     }
 
-    /** This machine's clock may leap before the next round, and must then not confirm the wrong one of another node. */
+    /** The lowest offset includes our own, so that a later leap of our clock cannot expire records early. */
     private Verdict undecided(List<Reading> others) {
         var offsets = others.stream().mapToLong(Reading::machineMs).summaryStatistics();
         return new Verdict(Basis.UNDECIDED, offsets.getMax(), Math.min(offsets.getMin(), ownOffsetMs()));

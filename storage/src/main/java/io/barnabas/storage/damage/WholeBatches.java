@@ -93,8 +93,8 @@ public final class WholeBatches {
     }
 
     /**
-     * Says whether a batch is damaged if only the offset index has another offset for it. The index may be what is damaged,
-     * so that is right only if another replica can send the batch. Otherwise the time index must agree.
+     * If true, a batch counts as damaged when its offset differs from the offset index. If false, the time index must
+     * confirm that. Pass true only if another replica can resend the batch, because the index may be the damaged file.
      */
     public WholeBatches believingOffsetIndex(boolean believes) {
         believesOffsetIndex = believes;

@@ -136,7 +136,7 @@ final class SegmentListFile {
         }
     }
 
-    /** The file may not have their damage yet. Without its seal, only a note tells them from compacted segments. */
+    /** Writes roll notes for missing or cut segments. Without the list, a start would take them for compacted ones. */
     private void noteShortSegments(long changedOffset, long changedEndOffset) throws IOException {
         for (var range : log.view.damage().ranges()) {
             long base = range.segmentOffset();

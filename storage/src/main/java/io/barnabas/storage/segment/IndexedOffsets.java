@@ -25,8 +25,8 @@ public final class IndexedOffsets {
     public record OffsetRange(long baseOffset, long endOffset) {}
 
     /**
-     * By how much the offset index has a batch higher than its header does. Returns 0 if the batch has no entry, or if it
-     * could not have the offset of its entry. Kafka 3 writes such an entry for several batches.
+     * The batch's last offset in the offset index, minus that in its header. Returns 0 if the batch has no index entry, or
+     * if the entry's offset would overlap a neighbouring batch. Kafka 3 writes such entries for groups of batches.
      *
      * @param room the offsets between the batch's neighbours
      */

@@ -159,8 +159,8 @@ public final class PartitionReconciler {
     }
 
     /**
-     * Whether a reassignment has added this broker's replica. If the broker was away then, it has not seen that, and so
-     * has not reported the directory of a new log.
+     * Whether a reassignment has added a replica on this broker. A broker that was down has missed that change. It can
+     * still tell, because the metadata has no log directory for the replica until the broker reports one.
      *
      * @param before null if this process does not know the partition yet
      */

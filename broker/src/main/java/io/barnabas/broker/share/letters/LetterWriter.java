@@ -94,7 +94,7 @@ public final class LetterWriter implements DeadLetters {
         return delivery.done;
     }
 
-    /** Each attempt has this broker's time, so a refused timestamp passes when the wrong clock is set. */
+    /** Each retry gets a new timestamp, so INVALID_TIMESTAMP ends when the wrong clock is corrected. */
     private static boolean mayPass(ErrorCode error) {
         return ErrorCategories.isTemporary(error) || error == ErrorCode.INVALID_TIMESTAMP;
     }
