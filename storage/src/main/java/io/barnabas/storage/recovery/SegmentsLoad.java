@@ -34,6 +34,7 @@ final class SegmentsLoad {
     private final TreeSet<Long> read = new TreeSet<>();
     private final TreeSet<Long> reindexed = new TreeSet<>();
     private long endOffset;
+    private boolean isTornBelowStart;
     private Optional<Loss> loss = Optional.empty();
 
     /**
@@ -65,6 +66,9 @@ final class SegmentsLoad {
         boolean lacksLast = expected.lacksSegmentAfter(later);
         while (!later.isEmpty()) {
             load(later.pollFirst());
+            if (isTornBelowStart) {
+                deleteLoaded();
+            }
         }
         if (loss.isEmpty() && (lacksLast || endOffset < saved.reachedOffset()) && beginLoss(endOffset)) {
             loss = Optional.of(new Loss("ends at offset " + endOffset
@@ -73,6 +77,20 @@ final class SegmentsLoad {
                             : ", and its last segment is missing")));
         }
         return new LoadedSegments(segments, endOffset, read, reindexed, loss);
+    }
+
+    /** Their records were deleted before the crash, so the log loses nothing, and its later segments can stay. */
+    private void deleteLoaded() throws IOException {
+        for (var segment : segments) {
+            segment.discard();
+            expected.forget(segment.baseOffset());
+            RecoveryCut.deleteSegment(log, segment.baseOffset());
+        }
+        log.disk().forceDirectory(log.path());
+        segments.clear();
+        read.clear();
+        reindexed.clear();
+        isTornBelowStart = false;
     }
 
     private RecoveryAction decide(SegmentFinding finding, boolean isFlushed) {
@@ -175,8 +193,11 @@ final class SegmentsLoad {
             }
             finding = SegmentFinding.SHORT;
         }
-        if (decide(finding, isFlushedAt(base, at.offset())) == RecoveryAction.CUT && cut(recovery)) {
-            return false;
+        if (decide(finding, isFlushedAt(base, at.offset())) == RecoveryAction.CUT) {
+            isTornBelowStart = nextBase() <= saved.logStartOffset();
+            if (isTornBelowStart || cut(recovery)) {
+                return false;
+            }
         }
         return recovery.passFlaw();
     }
