@@ -67,7 +67,7 @@ public final class CompactionObstacles {
         var view = plan.view();
         long base = plan.firstUncleanableOffset();
         long end = view.segmentEndOffset(base);
-        if (view.highWatermark() < end) {
+        if (view.highWatermark() < end || plan.log().mayHaveUncommittedMarkers(view)) {
             return Optional.of(Obstacle.uncommitted(view.highWatermark()));
         }
         if (view.lastStableOffset() < end) {

@@ -63,6 +63,9 @@ record CompactionPlan(
                     timeMs > nowMs - config.minCompactionLagMs() && (hindered || !Obstacle.isInFuture(timeMs, nowMs));
             limit = Math.min(limit, firstTooYoung(segments, dirty, activeBase, isYoung));
         }
+        if (hindered && log.mayHaveUncommittedMarkers(view)) {
+            limit = 0;
+        }
         long uncleanable = uncleanableBase(segments, Math.max(dirty, limit), activeBase);
         return new CompactionPlan(
                 log,

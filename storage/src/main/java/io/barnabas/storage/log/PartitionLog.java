@@ -524,6 +524,11 @@ public final class PartitionLog {
         return state.compactionPaused || !isWhole ? 0 : state.tiered.endOffset();
     }
 
+    /** Whether the last stable offset may have passed a transaction whose marker is not committed. Thread-safe. */
+    public boolean mayHaveUncommittedMarkers(LogView view) {
+        return view.highWatermark() < state.producers.reloadedOffset();
+    }
+
     /** Records that a leader epoch of this broker begins at the log end. */
     public void startEpoch(int epoch) {
         state.epochs.assign(epoch, state.chain.nextOffset());

@@ -59,6 +59,7 @@ public final class ProducerLedger {
     private int sweepProducers = FIRST_SWEEP_PRODUCERS;
     private boolean continuesStore;
     private volatile long unknownFrom = ALL_KNOWN;
+    private volatile long reloadedOffset;
     /** The batches below it came from a backup; 0 if there are none. */
     private long restoredEndOffset;
 
@@ -377,6 +378,14 @@ public final class ProducerLedger {
         return isComplete() || (first >= 0 && first < unknownFrom) ? first : unknownFrom;
     }
 
+    /**
+     * The offset of the snapshot that this ledger was loaded from. A snapshot does not say where its ended transactions
+     * have their markers, so {@link #firstUnstableOffset} ignores them. Thread-safe.
+     */
+    public long reloadedOffset() {
+        return reloadedOffset;
+    }
+
     /** The outcome of every transactional batch below this offset is known. */
     public long decidedEndOffset() {
         long first = unstable.firstOpenOffset();
@@ -490,6 +499,7 @@ public final class ProducerLedger {
             var loaded = snapshots.loadLatest();
             endOffset = loaded.map(ProducerSnapshots.Loaded::offset).orElse(logStartOffset);
             lastSnapshotOffset = endOffset;
+            reloadedOffset = endOffset;
             loaded.ifPresent(snapshot -> restore(snapshot.producers(), nowMs));
         }
         return Math.min(endOffset, logEndOffset);
@@ -599,6 +609,7 @@ public final class ProducerLedger {
         forgetStore();
         snapshots.cutAbove(-1);
         lastSnapshotOffset = 0;
+        reloadedOffset = 0;
         unknownFrom = ALL_KNOWN;
         endOffset = offset;
     }

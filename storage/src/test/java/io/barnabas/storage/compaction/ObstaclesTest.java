@@ -114,6 +114,22 @@ class ObstaclesTest {
         assertGoesOn();
     }
 
+    /** The producer snapshot has the transaction as ended, although its marker may still be truncated. */
+    @Test
+    void aMarkerThatWasNotCommittedBeforeARestart() throws IOException {
+        write(NOW);
+        append(Batches.transactional(7, (short) 0, 0, record(NOW, "key", "value")));
+        write(NOW);
+        log.append(Batches.marker(7, (short) 0, true, NOW), 0, AppendOrigin.COORDINATOR, NOW);
+        store.close();
+        open();
+
+        assertHeldBy(StallCause.UNCOMMITTED);
+        assertEquals(PartitionLog.NEVER_CLEANED, log.cleanedOffset());
+        log.advanceHighWatermark(log.view().logEndOffset());
+        assertGoesOn();
+    }
+
     @Test
     void recordsThatAreNotUploaded() throws IOException {
         write(NOW, NOW, NOW);
