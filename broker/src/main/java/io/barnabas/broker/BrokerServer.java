@@ -201,7 +201,7 @@ public final class BrokerServer implements AutoCloseable {
                 registration,
                 config.longValue("broker.heartbeat.interval.ms"),
                 config.intValue("initial.broker.registration.timeout.ms"),
-                () -> ids(logs.offline()),
+                () -> offlineIds(identity),
                 () -> ids(logs.cordoned()));
         parts = new BrokerParts(context, identity.clusterId(), logs, started);
         startupTopics = new StartupTopics(config, parts.autoTopics(), cluster());
@@ -414,6 +414,16 @@ public final class BrokerServer implements AutoCloseable {
                         new GroupPages(parts.groups().coordinator()).addTo(endpoint);
                     }
                 });
+    }
+
+    /** A directory that could not be opened does not know its id, although the broker has registered it. */
+    private List<Uuid> offlineIds(NodeIdentity identity) {
+        if (logs.offline().isEmpty()) {
+            return List.of();
+        }
+        var online =
+                ids(logs.directories().stream().filter(LogDirectory::isOnline).toList());
+        return identity.logDirIds().stream().filter(id -> !online.contains(id)).toList();
     }
 
     private static List<Uuid> ids(List<LogDirectory> directories) {

@@ -198,6 +198,32 @@ class FailedDirIT {
     }
 
     @Test
+    void theControllerLearnsOfADirectoryThatCannotBeLocked() throws Exception {
+        int there;
+        try (var broker = start();
+                var client = new RawClient(broker.port())) {
+            there = createTopic(client);
+            assertServed(client, there);
+        }
+        Files.deleteIfExists(second.resolve(".lock"));
+        Files.createDirectory(second.resolve(".lock"));
+        try (var broker = start();
+                var client = new RawClient(broker.port())) {
+            assertOffline(client, there);
+            assertServed(client, 1 - there);
+            assertEquals(
+                    1,
+                    broker.broker()
+                            .cluster()
+                            .image()
+                            .cluster()
+                            .broker(1)
+                            .directories()
+                            .size());
+        }
+    }
+
+    @Test
     void partitionsOfAMissingDirectoryAreNotCreatedElsewhere() throws Exception {
         int there;
         try (var broker = start();
