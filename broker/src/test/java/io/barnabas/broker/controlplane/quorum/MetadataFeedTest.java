@@ -47,6 +47,7 @@ class MetadataFeedTest {
     };
     private final Map<Integer, Voter> voters = new TreeMap<>();
     private final List<Integer> asked = new ArrayList<>();
+    private final List<Long> timeoutsMs = new ArrayList<>();
     private final CommittedMetadata followed = new CommittedMetadata();
     private final ControllerAddresses addresses = new ControllerAddresses(
             BrokerConfig.of(Map.of(
@@ -57,7 +58,7 @@ class MetadataFeedTest {
             new TreeMap<>(),
             followed::image);
     private final MetadataFollower follower = new MetadataFollower(
-            4, CLUSTER, new Network(), addresses, followed, Runnable::run, timer, 2_000, () -> true, failure -> {
+            4, CLUSTER, new Network(), addresses, followed, Runnable::run, timer, 500, () -> true, failure -> {
                 throw new AssertionError(failure);
             });
 
@@ -127,6 +128,7 @@ class MetadataFeedTest {
                 int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
             int id = nodeId < 0 ? -1 - nodeId : nodeId;
             asked.add(id);
+            timeoutsMs.add(timeoutMs);
             var voter = voters.get(id);
             return voter.isDown
                     ? CompletableFuture.failedFuture(new PeerException("refused", false))
@@ -161,6 +163,21 @@ class MetadataFeedTest {
 
     private int last() {
         return asked.get(asked.size() - 1);
+    }
+
+    /** The next controller may be the former leader, which hangs. */
+    @Test
+    void aControllerWithoutALeaderDoesNotLengthenTheWaitForTheNext() {
+        commit(1, "k", "v");
+        follower.start();
+        int first = last();
+        long timeoutMs = timeoutsMs.get(0);
+
+        voters.get(first).log.onFollowing(-1, 2);
+        runTimed();
+
+        assertTrue(asked.stream().anyMatch(id -> id != first), asked::toString);
+        assertEquals(List.of(timeoutMs), timeoutsMs.stream().distinct().toList());
     }
 
     @Test
