@@ -46,13 +46,7 @@ final class LogEndElections {
         var reported = new LinkedHashSet<PartitionId>();
         for (var log : request.logs()) {
             var id = new PartitionId(log.topicId(), log.partitionIndex());
-            var end = new ReplicaLogEnd(
-                    log.currentLeaderEpoch(),
-                    log.lastEpoch(),
-                    log.endOffset(),
-                    request.intact(),
-                    log.reliable(),
-                    log.epochs());
+            var end = ReplicaLogEnd.of(log, request.intact());
             if (end.isCurrent(image, id)) {
                 known.put(id, end);
                 reported.add(id);

@@ -6,6 +6,7 @@ import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.message.ReplicaLogEndsRequest.ReportedEpoch;
+import io.barnabas.protocol.message.ReplicaLogEndsRequest.ReportedLog;
 
 /**
  * Where a replica's log ends, as its broker has reported.
@@ -23,6 +24,22 @@ record ReplicaLogEnd(
         boolean intact,
         boolean reliable,
         List<ReportedEpoch> epochs) {
+    /**
+     * No checksum covers the epoch of a batch. One that the partition has not reached yet must be damage, so such a log is
+     * compared by its end offset alone.
+     */
+    static ReplicaLogEnd of(ReportedLog log, boolean intact) {
+        return log.lastEpoch() > log.currentLeaderEpoch()
+                ? new ReplicaLogEnd(log.currentLeaderEpoch(), -1, log.endOffset(), false, false, List.of())
+                : new ReplicaLogEnd(
+                        log.currentLeaderEpoch(),
+                        log.lastEpoch(),
+                        log.endOffset(),
+                        intact,
+                        log.reliable(),
+                        log.epochs());
+    }
+
     /**
      * Whether this log is more complete. A leader begins its epoch with all committed records, so what only a log with
      * an earlier epoch has was not committed before the later one. See {@link #overrules} for the time after it.

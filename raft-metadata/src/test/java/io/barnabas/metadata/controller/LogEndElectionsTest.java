@@ -28,6 +28,12 @@ class LogEndElectionsTest {
     LogEndElectionsTest() {
         List.of(1, 2, 3).forEach(broker -> register(broker, broker + 10));
         image = Deciders.topic(image, "t", 1, 1, 2, 3);
+        while (partition().leaderEpoch() < 5) {
+            image = image.apply(new PartitionChangeRecord()
+                    .topicId(Deciders.idOf("t"))
+                    .partitionId(0)
+                    .leader(1));
+        }
     }
 
     @ParameterizedTest
@@ -56,6 +62,16 @@ class LogEndElectionsTest {
         report(1, epoch1, end1);
         report(2, epoch2, end2);
         assertEquals(leader, report(3, epoch3, end3));
+    }
+
+    /** A changed byte in the header of a batch, which no checksum covers. */
+    @ParameterizedTest
+    @CsvSource({"99, 2", "100, 2", "101, 1"})
+    void anEpochThatThePartitionNeverHadDoesNotDecide(long endOffset, int leader) {
+        crashAll();
+        report(1, 0x60000005, endOffset);
+        report(2, 5, 100);
+        assertEquals(leader, report(3, 5, 100));
     }
 
     @Test
