@@ -274,7 +274,7 @@ public final class Partitions {
     private void putAsideStray(TopicPartition name) {
         try {
             LOG.warn(
-                    "The log of {} belongs to no topic on this broker. It is kept in a directory whose name ends with -stray",
+                    "The log of {} is not assigned to this broker. It is kept in a directory whose name ends with -stray",
                     name);
             logs.putAsideStray(name);
         } catch (IOException e) {
