@@ -17,6 +17,7 @@ import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
  * check of its position at each new leader. It often goes back, to read what was compacted, uploaded or recovered.
  */
 public final class TailingConsumer extends PartitionClient {
+    private static final long RESUME_MS = 10_000;
     private static final long MAX_PAUSE_MS = 150;
     private static final long MAX_PAUSE_BEHIND_MS = 10;
     private static final int MAX_EARLY_ANSWERS = 5;
@@ -61,6 +62,15 @@ public final class TailingConsumer extends PartitionClient {
     /** From now on it goes back no more, and ends when it has read all. */
     public void catchUp() {
         mustCatchUp = true;
+        events.afterMs(RESUME_MS, this::resume);
+    }
+
+    /** The log may grow by a late marker when this consumer has already read all. */
+    private void resume() {
+        if (!done) {
+            stepWithin(0);
+            events.afterMs(RESUME_MS, this::resume);
+        }
     }
 
     public boolean wasThrottled() {
