@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.simulation.ScriptedCluster.TOPIC;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class DamagedReplicaTest {
     private static final int BATCHES_A_SEGMENT = 3;
     private static final int RECORDS = 12;
+    private static final int LEADER_EPOCH_POSITION = 12;
     private static final long SCAN_MS = 600_000;
 
     private static final Path LOG = SimulatedNode.LOG_DIR.resolve(TOPIC + "-0");
@@ -71,6 +73,23 @@ class DamagedReplicaTest {
         script.pass(SCAN_MS);
         awaitReport(3, "4..5 repaired");
         assertEquals(written, script.records(3));
+    }
+
+    /** No checksum covers it, and no earlier batch tells which epoch the first one has. */
+    @Test
+    void theScanFindsAChangedEpochInTheFirstBatch() throws IOException {
+        script.stop(3);
+        var disk = script.node(3).disk();
+        var segment = injure(3, 0);
+        disk.overwrite(segment, LEADER_EPOCH_POSITION, new byte[] {0x60});
+        disk.delete(LOG.resolve("leader-epoch-checkpoint"));
+        script.bringBack(3);
+        script.pass(SCAN_MS);
+
+        awaitReport(3, "0..1 repaired");
+        assertArrayEquals(
+                script.node(1).disk().content(segment).orElseThrow(),
+                script.node(3).disk().content(segment).orElseThrow());
     }
 
     @Test

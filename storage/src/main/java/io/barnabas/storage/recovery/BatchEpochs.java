@@ -18,6 +18,10 @@ final class BatchEpochs {
             // before has a changed epoch, which no checksum covers.
             boolean isPreviousWrong = epoch < at(previousOffset) && epoch >= at(previousOffset - 1);
             epochs.truncateFromEnd(isPreviousWrong ? previousOffset : offset);
+            if (isPreviousWrong && epochs.size() == 0) {
+                // The scan cannot find a wrong epoch at an offset that has none.
+                epochs.assign(epoch, previousOffset);
+            }
         }
         if (epoch > epochs.latest().orElse(-1)) {
             epochs.assign(epoch, offset);
