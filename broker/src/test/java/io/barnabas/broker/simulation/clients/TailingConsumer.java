@@ -134,6 +134,10 @@ public final class TailingConsumer extends PartitionClient {
         int epoch = leaderEpoch();
         this.<OffsetForLeaderEpochResponse>call(target.endOfEpoch(epoch, lastEpoch), Target.EPOCH_VERSION, response -> {
             asked = false;
+            if (done) {
+                // The request has no topic id, so a new topic of the same name may have answered.
+                return;
+            }
             var part = response.topics().get(0).partitions().get(0);
             var error = ErrorCode.of(part.errorCode());
             if (error == ErrorCode.NONE) {
