@@ -131,7 +131,8 @@ final class FetchOffsets {
         if (!copy.isCurrent()) {
             return;
         }
-        if (leaderEnd < end && leaderEnd > view.localStartOffset()) {
+        // A tiered log keeps its uploaded records even if all local ones go.
+        if (leaderEnd < end && leaderEnd > view.logStartOffset() && leaderEnd >= view.localStartOffset()) {
             LOG.warn(
                     "Deleting the records of {} from offset {} to {} on this broker, because the leader, broker {}, does"
                             + " not have them",
