@@ -1,8 +1,9 @@
 package io.barnabas.broker.simulation.clients;
 
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,8 +33,8 @@ public final class IdempotentProducer extends PartitionClient {
     private long producerId = -1;
     private short epoch;
     private int nextSequence;
-    /** The last batches with this producer id that were acknowledged. */
-    private final ArrayDeque<Batch> acknowledged = new ArrayDeque<>();
+    /** The last batches with this producer id, by sequence number. Their acknowledgements may come in another order. */
+    private final NavigableMap<Integer, Batch> acknowledged = new TreeMap<>();
 
     private Batch lastAcknowledged;
 
@@ -73,10 +74,9 @@ public final class IdempotentProducer extends PartitionClient {
      * the producer is done, and its state does not expire.
      */
     public void repeatLastBatches() {
-        if (acknowledged.stream().allMatch(batch -> batch.values.stream().allMatch(target.history()::mustKnow))) {
-            unacknowledged.addAll(acknowledged.stream()
-                    .sorted(Comparator.comparingInt(batch -> batch.sequence))
-                    .toList());
+        if (acknowledged.values().stream()
+                .allMatch(batch -> batch.values.stream().allMatch(target.history()::mustKnow))) {
+            unacknowledged.addAll(acknowledged.values());
             acknowledged.clear();
             sendsAgain = true;
         }
@@ -162,9 +162,9 @@ public final class IdempotentProducer extends PartitionClient {
         if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
             if (unacknowledged.remove(batch)) {
                 lastAcknowledged = batch;
-                acknowledged.add(batch);
+                acknowledged.put(batch.sequence, batch);
                 if (acknowledged.size() > MAX_IN_FLIGHT) {
-                    acknowledged.remove();
+                    acknowledged.pollFirstEntry();
                 }
                 target.history().committed(leader, batch.values, part.baseOffset());
             }
