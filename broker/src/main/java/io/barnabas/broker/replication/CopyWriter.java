@@ -26,12 +26,14 @@ final class CopyWriter {
     private final Clock clock;
     private final BiConsumer<FollowedPartition, String> pause;
     private final Consumer<FollowedPartition> resetFetchOffset;
+    private final Consumer<FollowedPartition> checkBeginning;
     private final Consumer<FollowedPartition> startAtTieredEnd;
     private final Consumer<FollowedPartition> complain;
 
     /**
      * @param pause gets a partition that cannot be copied now, and the reason
      * @param resetFetchOffset gets a partition whose fetch offset the leader does not have
+     * @param checkBeginning gets a partition that was truncated
      * @param startAtTieredEnd gets a partition that continues after the records in the object store
      * @param complain gets a partition whose leader has sent damaged batches
      */
@@ -41,6 +43,7 @@ final class CopyWriter {
             Clock clock,
             BiConsumer<FollowedPartition, String> pause,
             Consumer<FollowedPartition> resetFetchOffset,
+            Consumer<FollowedPartition> checkBeginning,
             Consumer<FollowedPartition> startAtTieredEnd,
             Consumer<FollowedPartition> complain) {
         this.leaderId = leaderId;
@@ -48,6 +51,7 @@ final class CopyWriter {
         this.clock = clock;
         this.pause = pause;
         this.resetFetchOffset = resetFetchOffset;
+        this.checkBeginning = checkBeginning;
         this.startAtTieredEnd = startAtTieredEnd;
         this.complain = complain;
     }
@@ -76,6 +80,8 @@ final class CopyWriter {
                 copy.partition.following().truncateTo(end, refusal -> {
                     if (refusal != null) {
                         pause.accept(copy, refusal);
+                    } else {
+                        checkBeginning.accept(copy);
                     }
                     finished.run();
                 });

@@ -16,6 +16,7 @@ import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.ReadReplicaRangeRequest;
+import io.barnabas.storage.log.LogView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,10 +68,22 @@ final class FetchOffsets {
      */
     boolean mayLackBeginning(Partition partition) {
         var view = partition.log().view();
-        return view.sizeBytes() == 0
+        return hasNoRecords(view)
                 && view.localStartOffset() > 0
                 && partition.log().latestEpoch().isEmpty()
                 && !partition.leadership().mayElect(settings.brokerId());
+    }
+
+    /** Its first segment may still have deleted ones. */
+    private static boolean hasNoRecords(LogView view) {
+        return view.sizeBytes() == 0 || view.localStartOffset() == view.logEndOffset();
+    }
+
+    /** A truncation may have removed all that the leader could compare. */
+    void checkBeginning(FollowedPartition copy) {
+        if (mayLackBeginning(copy.partition)) {
+            resetFetchOffset(copy);
+        }
     }
 
     /**
@@ -143,7 +156,7 @@ final class FetchOffsets {
             copy.partition.following().truncateTo(leaderEnd, refusal -> cut(copy, refusal));
         } else if (leaderEnd < end
                 || leaderStart > end
-                || (view.sizeBytes() == 0 && leaderStart < view.logStartOffset())) {
+                || (hasNoRecords(view) && leaderStart < view.logStartOffset())) {
             // If this log begins where the leader's log ends, or later, a truncation is not enough: this log would then
             // lack all records that the leader has.
             LOG.info(

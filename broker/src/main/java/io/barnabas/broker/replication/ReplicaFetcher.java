@@ -102,6 +102,7 @@ final class ReplicaFetcher {
                 clock,
                 this::pause,
                 offsets::resetFetchOffset,
+                offsets::checkBeginning,
                 offsets::startAtTieredEnd,
                 offsets::complain);
         this.partitions = new CopiedPartitions(settings, throttle, this::awaitReady);

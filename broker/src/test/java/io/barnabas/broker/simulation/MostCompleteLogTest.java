@@ -130,6 +130,30 @@ class MostCompleteLogTest {
         assertEquals(List.of("first"), script.records(3));
     }
 
+    /** Its log start belongs to other records than the leader has. */
+    @Test
+    void aFollowerThatIsTruncatedToItsStartCopiesTheWholeLog() {
+        script = new ScriptedCluster(1, 1, Map.of("unclean.leader.election.enable", "true"));
+        script.createTopic(1, 2);
+        script.cluster().destroyed().allowUncleanElections(ScriptedCluster.TOPIC);
+        stop(2);
+        var kept = List.of("a", "b", "c");
+        kept.forEach(script::write);
+        stop(1);
+        start(2);
+        script.write("deleted");
+        script.deleteRecords();
+        script.write("lost");
+        stop(2);
+        start(1);
+        script.awaitLeader(1);
+
+        start(2);
+        script.awaitAllInSync();
+
+        assertEquals(kept, script.records(2));
+    }
+
     @Test
     void anOrdinaryFailoverLeavesNoStrayLog() throws IOException {
         begin(1, 1, 2);
