@@ -397,6 +397,25 @@ class ReplicationSimulation {
     /** A broker was down while a topic was deleted and created again, and brought the old records back. */
     @Test
     void aDeletedTopicDoesNotReturn() {
+        createTheTopicAgainWhileNode1IsDown();
+        // The new log gets the offsets and epochs of the old one, so truncation cannot remove the old record.
+        cluster.write("new");
+        cluster.node(1).start();
+        cluster.write("newer");
+        cluster.awaitEqualLogs();
+        assertEquals(List.of("new", "newer"), cluster.records(1));
+    }
+
+    @Test
+    void aDeletedTopicDoesNotReturnWhileTheNewOneIsEmpty() {
+        createTheTopicAgainWhileNode1IsDown();
+        cluster.node(1).start();
+        cluster.write("new");
+        cluster.awaitEqualLogs();
+        assertEquals(List.of("new"), cluster.records(1));
+    }
+
+    private void createTheTopicAgainWhileNode1IsDown() {
         start(1);
         cluster.createTopic(1, 2, 3);
         cluster.write("old");
@@ -404,12 +423,6 @@ class ReplicationSimulation {
         cluster.awaitLeaderOtherThan(1);
         cluster.deleteTopic(3);
         cluster.createTopic(1, 2, 3);
-        // An empty leader would make the broker truncate. Now both logs have the same offsets and epochs.
-        cluster.write("new");
-        cluster.node(1).start();
-        cluster.write("newer");
-        cluster.awaitEqualLogs();
-        assertEquals(List.of("new", "newer"), cluster.records(1));
     }
 
     /** A follower came back after its leader had deleted the records that it needed next, and never got in sync. */
