@@ -38,7 +38,7 @@ public final class FreePorts {
         return ports;
     }
 
-    /** Integer.getInteger would take a property that is no number for a missing one, and all JVMs would share their ports. */
+    /** A value that is no number must fail. With the default of Integer.getInteger, all JVMs would share their ports. */
     private static int fork() {
         return Integer.parseInt(System.getProperty("test.fork", "0"));
     }
