@@ -186,7 +186,9 @@ public final class WholeBatches {
         if (difference == 0) {
             return false;
         }
-        if (isInTimeIndex(header, difference) || (believesOffsetIndex && !isInTimeIndex(header, 0))) {
+        boolean believes =
+                believesOffsetIndex && !IndexedOffsets.mayBeZeroed(segment, header.nextOffset - 1 + difference);
+        if (isInTimeIndex(header, difference) || (believes && !isInTimeIndex(header, 0))) {
             return true;
         }
         segment.doubtOffsetIndex();

@@ -103,6 +103,11 @@ public final class OffsetIndex extends SortedEntries {
         return low;
     }
 
+    /** Whether the second entry, or else the only one, is all zeros. In an intact index, only the first can be. */
+    public boolean beginsWithZeros() throws IOException {
+        return entries() > 0 && entry(Math.min(1, entries() - 1), (buffer, at) -> buffer.getLong(at)) == 0;
+    }
+
     /** Position in the segment of the last entry; 0 without entries. */
     public int lastPosition() throws IOException {
         return entries() == 0 ? 0 : entry(entries() - 1, (buffer, at) -> buffer.getInt(at + 4));

@@ -55,14 +55,26 @@ public final class IndexedOffsets {
 
     /** Whether the time index has this last offset too. It has only batches that are newer than all before them. */
     public static boolean isInTimeIndex(Segment segment, long maxTimestampMs, long lastOffset) throws IOException {
+        boolean mayBeZeroedEntry = maxTimestampMs == 0 && mayBeZeroed(segment, lastOffset);
         try {
             return maxTimestampMs >= 0
+                    && !mayBeZeroedEntry
                     && segment.timeIndex()
                             .floor(maxTimestampMs)
                             .equals(new TimeIndex.Entry(maxTimestampMs, lastOffset));
         } catch (IOException e) {
             ignoreIfDamage(e);
             return false;
+        }
+    }
+
+    /** Whether an entry with this offset may come from a zeroed block, which reads as the segment's base offset. */
+    public static boolean mayBeZeroed(Segment segment, long lastOffset) throws IOException {
+        try {
+            return lastOffset == segment.baseOffset() && segment.offsetIndex().beginsWithZeros();
+        } catch (IOException e) {
+            ignoreIfDamage(e);
+            return true;
         }
     }
 

@@ -37,6 +37,7 @@ class MovedBatchesTest extends InjuredLogFixture {
     private static final List<Long> KEPT = List.of(0L, 4L, 5L, 6L, 10L);
     private static final int KEYED_BYTES = keyed(0, "0").remaining();
     private static final Path INDEX = file(0).resolveSibling("%020d.index".formatted(0));
+    private static final Path TIME_INDEX = file(0).resolveSibling("%020d.timeindex".formatted(0));
 
     /** Who has written the indexes of the first segment. */
     enum Writer {
@@ -70,6 +71,14 @@ class MovedBatchesTest extends InjuredLogFixture {
             disk.lose(INDEX);
             open();
         }
+    }
+
+    private void writeAndCompact(long timestampMs, String... keys) throws IOException {
+        log.reconfigure(COMPACTED);
+        for (var key : keys) {
+            StoredLogs.append(log, keyed(timestampMs, key), 0, AppendOrigin.CLIENT, NOW);
+        }
+        compact();
     }
 
     private void compact() throws IOException {
@@ -170,6 +179,31 @@ class MovedBatchesTest extends InjuredLogFixture {
 
         assertEquals(List.of(DamagedRange.ofFiles(0, DamageCause.INDEX)), check(true));
         assertEquals(KEPT, offsets());
+    }
+
+    /** Zeros read as an entry for the first batch, with the segment's base offset and the timestamp 0. */
+    @ParameterizedTest
+    @CsvSource({"true, 1000", "false, 1000", "true, 0", "false, 0"})
+    void zeroedIndexesDoNotAccuseTheFirstBatch(boolean hasOtherReplicas, long timestampMs) throws IOException {
+        writeAndCompact(timestampMs, "a", "a", "a", "b");
+        end(RunEnding.CLEAN_STOP);
+        for (var index : List.of(INDEX, TIME_INDEX)) {
+            disk.overwrite(index, 0, new byte[(int) disk.sizeBytes(index)]);
+        }
+        open();
+
+        assertEquals(List.of(DamagedRange.ofFiles(0, DamageCause.INDEX)), check(hasOtherReplicas));
+        assertEquals(List.of(2L, 3L), offsets());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, -1", "true, 0", "false, 0"})
+    void aFirstEntryOfZerosCountsIfTheNextOneIsIntact(boolean hasOtherReplicas, long timestampMs) throws IOException {
+        writeAndCompact(timestampMs, "a", "b", "b", "b");
+
+        move(0, 1);
+
+        assertTrue(check(hasOtherReplicas).stream().anyMatch(range -> range.overlaps(0, 1)));
     }
 
     @Test
