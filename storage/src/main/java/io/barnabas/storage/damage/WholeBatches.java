@@ -186,13 +186,19 @@ public final class WholeBatches {
         if (difference == 0) {
             return false;
         }
-        boolean believes =
-                believesOffsetIndex && !IndexedOffsets.mayBeZeroed(segment, header.nextOffset - 1 + difference);
+        boolean believes = believesOffsetIndex
+                && (mayHaveOnlyZeroEntries(header)
+                        || !IndexedOffsets.mayBeZeroed(segment, header.nextOffset - 1 + difference));
         if (isInTimeIndex(header, difference) || (believes && !isInTimeIndex(header, 0))) {
             return true;
         }
         segment.doubtOffsetIndex();
         return false;
+    }
+
+    /** Then intact indexes look like zeroed ones, and only another replica can tell where the batch belongs. */
+    private boolean mayHaveOnlyZeroEntries(Header header) throws IOException {
+        return header.position == 0 && header.endPosition == file.sizeBytes() && maxTimestampMs(header) <= 0;
     }
 
     private Header restored(Header header) throws IOException {
@@ -212,9 +218,11 @@ public final class WholeBatches {
     }
 
     private boolean isInTimeIndex(Header header, long difference) throws IOException {
-        long maxTimestampMs =
-                file.slice(header.position + MAX_TIMESTAMP_AT, Long.BYTES).getLong(0);
-        return IndexedOffsets.isInTimeIndex(segment, maxTimestampMs, header.nextOffset - 1 + difference);
+        return IndexedOffsets.isInTimeIndex(segment, maxTimestampMs(header), header.nextOffset - 1 + difference);
+    }
+
+    private long maxTimestampMs(Header header) throws IOException {
+        return file.slice(header.position + MAX_TIMESTAMP_AT, Long.BYTES).getLong(0);
     }
 
     private boolean hasValidChecksum(Header header) throws IOException {

@@ -104,7 +104,7 @@ public final class OffsetIndex extends SortedEntries {
     }
 
     /** Whether the second entry, or else the only one, is all zeros. In an intact index, only the first can be. */
-    public boolean beginsWithZeros() throws IOException {
+    public boolean mayBeZeroed() throws IOException {
         return entries() > 0 && entry(Math.min(1, entries() - 1), (buffer, at) -> buffer.getLong(at)) == 0;
     }
 

@@ -71,7 +71,7 @@ public final class IndexedOffsets {
     /** Whether an entry with this offset may come from a zeroed block, which reads as the segment's base offset. */
     public static boolean mayBeZeroed(Segment segment, long lastOffset) throws IOException {
         try {
-            return lastOffset == segment.baseOffset() && segment.offsetIndex().beginsWithZeros();
+            return lastOffset == segment.baseOffset() && segment.offsetIndex().mayBeZeroed();
         } catch (IOException e) {
             ignoreIfDamage(e);
             return true;

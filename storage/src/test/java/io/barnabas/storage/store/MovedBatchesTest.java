@@ -106,6 +106,14 @@ class MovedBatchesTest extends InjuredLogFixture {
                 ByteBuffer.allocate(Long.BYTES).putLong(to).array());
     }
 
+    private void zeroIndexes() throws IOException {
+        end(RunEnding.CLEAN_STOP);
+        for (var index : List.of(INDEX, TIME_INDEX)) {
+            disk.overwrite(index, 0, new byte[(int) disk.sizeBytes(index)]);
+        }
+        open();
+    }
+
     private List<DamagedRange> check(boolean hasOtherReplicas) throws IOException {
         var check = new LogCheck(new BatchWalks(log, hasOtherReplicas), Optional.empty());
         check.checkSegment(0);
@@ -186,11 +194,8 @@ class MovedBatchesTest extends InjuredLogFixture {
     @CsvSource({"true, 1000", "false, 1000", "true, 0", "false, 0"})
     void zeroedIndexesDoNotAccuseTheFirstBatch(boolean hasOtherReplicas, long timestampMs) throws IOException {
         writeAndCompact(timestampMs, "a", "a", "a", "b");
-        end(RunEnding.CLEAN_STOP);
-        for (var index : List.of(INDEX, TIME_INDEX)) {
-            disk.overwrite(index, 0, new byte[(int) disk.sizeBytes(index)]);
-        }
-        open();
+
+        zeroIndexes();
 
         assertEquals(List.of(DamagedRange.ofFiles(0, DamageCause.INDEX)), check(hasOtherReplicas));
         assertEquals(List.of(2L, 3L), offsets());
@@ -204,6 +209,34 @@ class MovedBatchesTest extends InjuredLogFixture {
         move(0, 1);
 
         assertTrue(check(hasOtherReplicas).stream().anyMatch(range -> range.overlaps(0, 1)));
+    }
+
+    /** The true entries of such a batch are zeros, so only another replica can tell where it belongs. */
+    @ParameterizedTest
+    @CsvSource({"-1", "0"})
+    void anOnlyEntryOfZerosCountsWithOtherReplicas(long timestampMs) throws IOException {
+        log.reconfigure(COMPACTED.with().segmentBytes(2 * KEYED_BYTES).build());
+        for (var key : List.of("a", "b", "b", "c")) {
+            StoredLogs.append(log, keyed(timestampMs, key), 0, AppendOrigin.CLIENT, NOW);
+        }
+        compact();
+        assertEquals(KEYED_BYTES, disk.sizeBytes(file(0)));
+        assertEquals(List.of(), check(true));
+
+        move(0, 1);
+
+        assertTrue(check(true).stream().anyMatch(range -> range.overlaps(0, 1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1000", "false, 1000", "false, 0", "false, -1"})
+    void zeroedIndexesDoNotAccuseTheOnlyBatch(boolean hasOtherReplicas, long timestampMs) throws IOException {
+        writeAndCompact(timestampMs, "a", "a", "a");
+
+        zeroIndexes();
+
+        assertEquals(List.of(DamagedRange.ofFiles(0, DamageCause.INDEX)), check(hasOtherReplicas));
+        assertEquals(List.of(2L), offsets());
     }
 
     @Test
